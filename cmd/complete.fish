@@ -2,18 +2,18 @@
 function __zooctl_complete
     set -l words (commandline -opc | string unescape)
     set -l typed (commandline -ct)
-    if set -l dash (contains -i -- -- $words) # the command that zooctl runs
+    if set -l dash (contains -i -- -- $words) # after --, complete the command that zooctl runs
         set -e words[1..$dash]
         complete -C (string join -- ' ' (string escape -- $words) "$typed")
         return
     end
     for i in (seq (count $words))
-        # Only a variable that is a whole word is read.
+        # Expand a variable only if it forms a whole word.
         if set -l name (string match -rg -- '^\$([A-Za-z_]\w*)$' $words[$i]); and set -q $name
             set words[$i] "$$name"
         end
     end
-    # A quote or a backslash at the end may lack its other half.
+    # The word may end in an unclosed quote or an incomplete backslash escape.
     set -l word (string unescape -- "$typed"; or string unescape -- "$typed'"; or string unescape -- "$typed\""; or string unescape -- "$typed\\")
     set -l program (string replace -r '^~/' "$HOME/" -- $words[1])
     set -lx ZOOCTL_COMPLETE_PARENTS 1

@@ -22,10 +22,10 @@ import (
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
-// randomSeed is the value of --chaos without one. Help shows it as --chaos[=SEED].
+// randomSeed is the value that --chaos gets when no seed is given. Help shows it as --chaos[=SEED].
 const randomSeed = "SEED"
 
-// shownEvents is how many of the last events a report shows. The folder of the logs has all.
+// shownEvents is the number of most recent events that a report prints. chaos.log contains all events.
 const shownEvents = 60
 
 // chaosFlag is --chaos[=SEED].
@@ -39,7 +39,7 @@ func (f *chaosFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().Lookup("chaos").NoOptDefVal = randomSeed
 }
 
-// Set parses the seed, or draws one that is short enough to type.
+// Set parses the seed, or picks a random seed that is short enough to type.
 func (f *chaosFlag) Set(text string) (err error) {
 	f.on = true
 	if text == randomSeed {
@@ -59,10 +59,11 @@ func (f *chaosFlag) String() string {
 	return strconv.FormatUint(f.seed, 10)
 }
 
-// Type is empty, or help would show the seed as a word of its own.
+// Type returns "" so that help does not show the seed as a separate argument.
 func (f *chaosFlag) Type() string { return "" }
 
-// withSeed gives the seed to the proxies of a command too, so that one number repeats the whole run.
+// withSeed adds the seed to env. Proxies that the command starts use it too, so one seed reproduces the whole
+// run.
 func (f *chaosFlag) withSeed(env []string) []string {
 	if !f.on {
 		return env
@@ -93,8 +94,8 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 	}
 }
 
-// showChaos prints what happened to the servers of a command that has failed, and adds it to the folder of
-// the logs, if there is one.
+// showChaos prints the faults and elections that occurred during a failed command. It also writes them to
+// chaos.log in the directory logs, unless logs is empty.
 func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 	var lines []string
 	for _, e := range report.Events {
@@ -110,8 +111,8 @@ func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), repeat)
 }
 
-// repeatLine returns the command line with its seed, for a shell. It leaves out the global flags: they do not
-// change the ensemble, and one of them may hold a password.
+// reproCommand returns a shell command that reproduces this run, including its seed. It omits the global
+// flags, because they do not affect the ensemble and may contain a password.
 func repeatLine(cmd *cobra.Command, argv []string) string {
 	words := []string{"zooctl", "cluster", "run", "-n", cmd.Flag("size").Value.String()}
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
@@ -126,7 +127,8 @@ func repeatLine(cmd *cobra.Command, argv []string) string {
 	return strings.Join(words, " ")
 }
 
-// pasteable quotes a word. Bytes that a terminal would not show, except newlines, become escapes in $'…'.
+// quoteForShell quotes a word so that it can be pasted into a shell. If the word contains unprintable
+// characters other than newlines, it uses $'…' with escapes.
 func pasteable(word string) string {
 	if flat := strings.ReplaceAll(word, "\n", ""); render.Escape(flat) == flat {
 		return shellquote.Word(word)

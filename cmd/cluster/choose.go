@@ -24,16 +24,16 @@ const (
 	listSessions       hints.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
 )
 
-// choice is the cluster that a command line means.
+// choice is the cluster that a command line selects.
 type choice struct {
 	name string
-	// guessed, if set, is why name is only a guess. That is enough to start or show a cluster, but not to delete
-	// or disturb one.
+	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
+	// cluster, but not to delete it or inject faults.
 	guessed string
 }
 
-// choose returns the cluster of a line: the named one, the one with the servers of --servers, the
-// environment or a context, or the one in use.
+// choose returns the cluster that the command line selects. That is the cluster given by name; or the cluster
+// that runs the servers from --servers, the environment or a context; or the current cluster.
 func choose(a *cli.App, args []string) (choice, error) {
 	if len(args) > 0 && args[0] == "" {
 		return choice{}, &cli.UsageError{Reason: "the name of the cluster is empty"}
@@ -53,14 +53,14 @@ func choose(a *cli.App, args []string) (choice, error) {
 		return chooseByContext(a, c.Context)
 	}
 	former, err := a.Dirs().Former()
-	if former == localcluster.DefaultName && !a.Shell.InShell { // it was the last one in use, and may have kept its data
+	if former == localcluster.DefaultName && !a.Shell.InShell { // the default cluster was used last, and may have kept its data
 		return choice{name: former}, err
 	}
 	return choice{name: localcluster.DefaultName, guessed: "no cluster is in use"}, err
 }
 
-// isNameLost reports whether the line's only word on its cluster is an empty variable, as a failed
-// ZOOCTL_CLUSTER=$(zooctl cluster up --unique) leaves one.
+// hasEmptyClusterVariable reports whether ZOOCTL_CLUSTER is set but empty, and nothing else selects an
+// ensemble. This happens when ZOOCTL_CLUSTER=$(zooctl cluster up --unique) fails.
 func isNameLost(a *cli.App) bool {
 	name, set := os.LookupEnv("ZOOCTL_CLUSTER")
 	others := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CONTEXT")
@@ -71,7 +71,7 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 		return choice{name: named.Cluster}, nil
 	}
-	settings, _ := a.Dirs().Context(name) // one that cannot be read has no servers
+	settings, _ := a.Dirs().Context(name) // an unreadable context has no servers
 	cluster, _ := clusterWithServers(strings.Join(settings.Servers, ","))
 	isFlag := a.Line.Ensemble.Context != ""
 	switch {
@@ -113,7 +113,7 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
 	}
 	switch {
-	case named != "" && !exists(named): // a newer cluster may have its ports now
+	case named != "" && !exists(named): // a newer cluster may have reused its ports
 		return choice{name: named}, nil
 	case name != "":
 		return choice{name: name}, nil
@@ -129,7 +129,7 @@ func exists(name string) bool {
 	return err == nil
 }
 
-// openCluster opens the cluster of a line. In a demo that is the demo's ensemble, unless another is named.
+// openCluster opens the selected cluster. In a demo shell, the default is the demo's ensemble.
 func openCluster(a *cli.App, args []string) (*localcluster.Cluster, choice, error) {
 	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
 		return demo, choice{name: "of the demo"}, nil
@@ -142,16 +142,17 @@ func openCluster(a *cli.App, args []string) (*localcluster.Cluster, choice, erro
 	return c, chosen, err
 }
 
-// clusterFunc is the work of a command on one cluster.
+// clusterFunc performs a command's operation on one cluster.
 type clusterFunc func(ctx context.Context, c *localcluster.Cluster, name string) error
 
-// onCluster runs f on the cluster of a line, within --timeout.
+// onCluster runs f on the selected cluster, within --timeout.
 func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
 	return runOpened(a, cmd, c, chosen.name, err, f)
 }
 
-// onChosenCluster is onCluster for commands that delete or disturb a cluster: it refuses a guess.
+// onChosenCluster is like onCluster, but fails if the cluster is only a guess. It is for commands that delete
+// a cluster or inject faults.
 func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
 	if err == nil && chosen.guessed == "" && len(args) == 0 && c != a.Shell.Demo {
@@ -176,7 +177,7 @@ func runOpened(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name str
 		err = f(ctx, c, name)
 	}
 	switch {
-	case c == a.Shell.Demo: // it has no name to give
+	case c == a.Shell.Demo: // the demo's cluster has no name to put in a hint
 	case errors.Is(err, localcluster.ErrNoNode):
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: showServers.With(name)}
 	case errors.Is(err, localcluster.ErrNoSession):

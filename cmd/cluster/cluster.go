@@ -70,7 +70,7 @@ func stateOf(s string) render.State {
 	return render.State{Word: s, Bad: true}
 }
 
-// use makes a cluster the one in use, for later lines too.
+// use makes the named cluster the current ensemble, both in this shell and for later invocations.
 func use(a *cli.App, name string) error {
 	if a.Shell.InShell {
 		a.UseEnsemble(cli.Ensemble{Cluster: name})
@@ -78,7 +78,7 @@ func use(a *cli.App, name string) error {
 	return a.Dirs().Choose(config.Choice{Cluster: name})
 }
 
-// newNodeCommand is a command that does something to servers of a cluster.
+// newNodeCommand sets up cmd to apply act to the servers that its arguments select.
 func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Cluster, ctx context.Context, nodes []string) (localcluster.Status, error)) *cobra.Command {
 	cmd.ValidArgsFunction = completeNodes(a)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -89,7 +89,7 @@ func newNodeCommand(a *cli.App, cmd *cobra.Command, act func(c *localcluster.Clu
 	return cmd
 }
 
-// printNodes returns a clusterFunc that calls act, and prints the servers as act has left them.
+// printNodes returns a clusterFunc that calls act and prints the resulting server states.
 func printNodes(a *cli.App, act func(*localcluster.Cluster, context.Context) (localcluster.Status, error)) clusterFunc {
 	return func(ctx context.Context, c *localcluster.Cluster, _ string) error {
 		status, err := act(c, ctx)

@@ -13,11 +13,11 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// environment is the answer of cluster env in JSON and YAML.
+// environment is the JSON and YAML output of 'cluster env'.
 type environment struct {
 	Name    string   `json:"name"`
 	Servers []string `json:"servers"`
-	Connect string   `json:"connect"` // the servers as connection strings have them
+	Connect string   `json:"connect"` // connection string
 	Engine  string   `json:"engine"`
 }
 
@@ -52,17 +52,19 @@ string.`,
 
 // withEnvVariables adds the variables of an ensemble to a view, for '-o env'.
 func withEnvVariables(view render.View, s localcluster.Status) render.View {
-	// 'cluster run' leaves the name out: a command that unsets ZOOCTL_SERVERS expects the cluster in use.
+	// 'cluster run' does not set this variable, because a command that unsets ZOOCTL_SERVERS expects to reach
+	// the current cluster.
 	name := render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name}
-	// Within 'cluster run', its line would be taken for the one that has started these servers.
+	// Clear the command line of any enclosing 'cluster run', or a proxy would assume that it started these
+	// servers.
 	noRunLine := render.Variable{Name: runLineVariable}
 	return render.Exported{View: view, Env: append(variables(s), noRunLine, name)}
 }
 
-// connectVariables are the variables in which other programs look for servers.
+// connectVariables lists the environment variables from which other programs read a connection string.
 var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
 
-// variables returns the variables by which zooctl and other programs find an ensemble.
+// ensembleVariables returns the environment variables that point zooctl and other programs at an ensemble.
 func variables(s localcluster.Status) []render.Variable {
 	servers := strings.Join(s.Servers, ",")
 	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: servers}}

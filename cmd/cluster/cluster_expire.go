@@ -25,7 +25,7 @@ sessions. This needs embedded servers.`,
 	}, new(false), (*localcluster.Cluster).Expire)
 }
 
-// newSessionCommand is a command that does something to the session of a client, or to all of them if *all is set.
+// newSessionCommand sets up cmd to apply act to one client session, or to all sessions if *all is true.
 func newSessionCommand(a *cli.App, cmd *cobra.Command, all *bool, act func(c *localcluster.Cluster, ctx context.Context, session int64) (localcluster.Status, error)) *cobra.Command {
 	var path string
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

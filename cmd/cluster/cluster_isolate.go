@@ -30,7 +30,7 @@ This needs embedded servers.`,
 	return cmd
 }
 
-// cutFlags are the flags of commands that cut links.
+// addCutFlags adds the flags shared by the commands that cut links between servers.
 func cutFlags(cmd *cobra.Command, opts *localcluster.CutOptions) {
 	cmd.Flags().BoolVar(&opts.OneWay, "one-way", false, "drop only the messages from the servers named first")
 }

@@ -43,8 +43,8 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// selectedServerIDs returns the servers that the words select: by id, as leader or as followers. Without words it
-// returns all.
+// selectedServerIDs returns the IDs of the servers that words select. Each word is an ID, "leader",
+// "followers" or "all". No words means all servers.
 func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]int, error) {
 	size, err := c.Size()
 	if err != nil {

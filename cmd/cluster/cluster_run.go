@@ -20,10 +20,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// downTime is how long the ensemble of a command may take to end.
+// shutdownTimeout limits the time to shut down the ensemble after the command exits.
 const downTime = 20 * time.Second
 
-// runLineVariable has the line of 'cluster run' up to its "--", for a proxy that says how to repeat its faults.
+// runLineVariable is the environment variable that holds the 'cluster run' command line up to its "--". A
+// proxy inside the run uses it to print a command that reproduces its faults.
 const runLineVariable = "ZOOCTL_RUN_LINE"
 
 func newClusterRun(a *cli.App) *cobra.Command {
@@ -85,7 +86,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	ctx := cmd.Context()
 	run := cli.Child(a, argv, os.Environ())
 	if a.Shell.Script {
-		run.Stdin = nil // the lines that follow are not the command's
+		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
@@ -114,7 +115,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	return a.ChildResult(ctx, cmd, "", o, err)
 }
 
-// start starts an ensemble that ends with this program.
+// startAttached starts an ensemble that shuts down when this process exits.
 func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
@@ -124,7 +125,7 @@ func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localclus
 	}
 	defer source.Close()
 	c, status, err := localcluster.Attached(ctx, wanted)
-	if errors.Is(err, localcluster.ErrNoFolder) { // only 'zooctl cluster' in the command needs it
+	if errors.Is(err, localcluster.ErrNoFolder) { // only nested 'zooctl cluster' commands need the state directory
 		c, status, err = localcluster.Temporary(ctx, wanted)
 	}
 	if err != nil {
@@ -133,7 +134,8 @@ func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localclus
 	return c, status, nil
 }
 
-// withServers returns an environment in which programs find the servers, and no others.
+// withServers returns a copy of env that points programs at this ensemble. It removes variables that could
+// select another ensemble.
 func withServers(env []string, status localcluster.Status) []string {
 	set := variables(status)
 	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
@@ -146,7 +148,8 @@ func withServers(env []string, status localcluster.Status) []string {
 	return env
 }
 
-// keepLogs copies the logs to a folder that stays, and returns it, or "".
+// keepLogs copies the server logs to a temporary directory that outlives the cluster. It returns that
+// directory, or "" on failure.
 func keepLogs(a *cli.App, c *localcluster.Cluster) string {
 	dir, err := os.MkdirTemp("", "zooctl-logs-")
 	if err == nil {

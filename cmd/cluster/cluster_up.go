@@ -63,7 +63,7 @@ script.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if locationflags.HasSeed(cmd) && exists(wanted.Name) { // Up would refuse it only after the source is read
+			if locationflags.HasSeed(cmd) && exists(wanted.Name) { // Up would reject this only after the seed has been read
 				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
@@ -101,7 +101,7 @@ script.`,
 	return cmd
 }
 
-// announce says that a cluster is ready, and whether later commands use it.
+// announce prints that a cluster is ready, and whether it has become the current ensemble.
 func announce(a *cli.App, s localcluster.Status, already, current bool) {
 	if already {
 		fmt.Fprintf(a.Err, "cluster %s is up already\n", s.Name)
@@ -114,7 +114,8 @@ func announce(a *cli.App, s localcluster.Status, already, current bool) {
 	warnOfListen(a, s)
 }
 
-// overridingVariable names a variable that sends later commands to another ensemble, if there is one.
+// overridingVariable returns a message suffix if an environment variable will direct later commands to
+// another ensemble, and "" otherwise.
 func overridingVariable(a *cli.App, s localcluster.Status) string {
 	if a.Shell.InShell {
 		return ""

@@ -1,4 +1,7 @@
-// Package cluster holds the commands that run servers, or a proxy for them, on this machine.
+// Package cluster implements the cluster, server and proxy commands, which run ZooKeeper servers or a proxy
+// on this machine.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package cluster
 
 import (

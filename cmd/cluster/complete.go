@@ -14,10 +14,10 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// completionTimeout limits how long a Tab waits for a cluster.
+// completionTimeout limits how long tab completion waits for the cluster status.
 const completionTimeout = 2 * time.Second
 
-// completeNodes suggests the server ids of the target cluster, and the words that select several.
+// completeNodes suggests the server IDs of the target cluster, and selectors such as "leader" and "all".
 func completeNodes(a *cli.App) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		var found []string
@@ -27,7 +27,7 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 			}
 		}
 		for s := range strings.FieldsSeq(localcluster.Selectors) {
-			if s[0] >= 'a' && s[0] <= 'z' { // the numbers there are examples
+			if s[0] >= 'a' && s[0] <= 'z' { // skip the example IDs in Selectors
 				found = append(found, s)
 			}
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// warnOfListen says that other machines may reach a cluster. --quiet does not hide it.
+// warnIfExposed prints a warning if other machines may be able to reach the cluster. --quiet does not
+// suppress it.
 func warnOfListen(a *cli.App, s localcluster.Status) {
 	ip := net.ParseIP(s.Listen)
 	if ip == nil || ip.IsLoopback() {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/fault"
 )
 
-// proxyFlags is the flags of proxy.
+// proxyFlags holds the flags of the proxy command.
 type proxyFlags struct {
 	listen, log     string
 	summary, values bool
@@ -85,7 +85,7 @@ Exit codes:
 	return cmd
 }
 
-// validate also parses the rules, and draws a seed if there is none.
+// validate checks the flags and parses the fault rules. It also picks a seed if --fault-seed is not given.
 func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(string) string) (err error) {
 	f := cmd.Flags()
 	switch {

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// reportFaults says what the rules have done, and returns the failure of --require-faults. failed is the command if
-// it has failed, and else nil.
+// reportFaults prints how often each rule fired. With --require-faults, it returns an error if a rule never
+// fired. failed is the command's argv if the command failed, and nil otherwise.
 func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 	report := r.cfg.Faults.Report()
 	for _, t := range report.Tallies {
@@ -26,7 +26,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 		if t.Matched == 0 {
 			text += r.whyNoMatch()
 		}
-		r.a.Warn(text) // a suite that passes has then shown nothing
+		r.a.Warn(text) // a passing test suite proves nothing about this fault
 		if r.flags.requireFaults {
 			unfired = cli.Exit(exit.No)
 		}
@@ -40,7 +40,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 	return unfired
 }
 
-// whyNoMatch returns what may have kept requests from a rule, as the end of a sentence.
+// whyNoMatch returns possible reasons why a rule matched no request, as a message suffix.
 func (r *proxyRun) whyNoMatch() (reasons string) {
 	if r.direct.Chroot != "" {
 		reasons += "; the paths of requests begin with the chroot " + r.direct.Chroot
@@ -67,8 +67,9 @@ func faultList(report fault.Report) string {
 
 func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
 
-// repeatLine returns the command line for a shell, with the seed if that matters. It keeps the global flags; a line
-// with a secret in one of them has been refused. The line names its ensemble, since the shell's may be another.
+// reproCommand returns a shell command that reproduces this run, with the seed if any rule is random. It can
+// keep the global flags, because a command line with a secret in a flag has already been rejected. The
+// command selects the ensemble explicitly, since the default in the user's shell may differ.
 func (r *proxyRun) repeatLine(argv []string) string {
 	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
@@ -81,7 +82,7 @@ func (r *proxyRun) repeatLine(argv []string) string {
 		words = slices.Insert(words, 1, "--context", t.Context)
 	case t.Cluster != "":
 		words = slices.Insert(words, 1, "--cluster", t.Cluster)
-	case getenv(runLineVariable) != "" && getenv(connectVariables[0]) == t.String(): // these servers end with the run
+	case getenv(runLineVariable) != "" && getenv(connectVariables[0]) == t.String(): // these servers exist only during that 'cluster run'
 		line = append(line, render.Escape(getenv(runLineVariable)))
 	default:
 		words = slices.Insert(words, 1, "--servers", t.String())

@@ -39,7 +39,7 @@ func listenAddresses(text string, servers int) ([]string, error) {
 	return addresses, nil
 }
 
-// splitAddress reads PORT, HOST:PORT, or an IP address. Without a host it means loopback, not every address.
+// splitAddress parses PORT, HOST:PORT or an IP address. A missing host means loopback, not all interfaces.
 func splitAddress(address string) (host string, port int, ok bool) {
 	if net.ParseIP(address) != nil {
 		return address, 0, true
@@ -52,7 +52,7 @@ func splitAddress(address string) (host string, port int, ok bool) {
 	return cmp.Or(host, "127.0.0.1"), int(n), err == nil
 }
 
-// listenFailure words an error of [proxy.Listen] for the user of --listen.
+// listenFailure converts an error from [proxy.Listen] into a message about --listen.
 func listenFailure(err error) error {
 	e, ok := errors.AsType[*proxy.ListenError](err)
 	switch {

@@ -19,19 +19,19 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// How long an interrupted proxy waits for the reader of its trace, and then for that of stderr.
+// After an interrupt, these timeouts limit how long the proxy waits to flush the trace and then the notices.
 const (
 	lastLines   = 3 * time.Second
 	lastNotices = time.Second
 )
 
-// proxyOutput is where the events of a proxy go.
+// proxyOutput sends the proxy's events to the trace and the summary.
 type proxyOutput struct {
-	screen  render.Printer // stdout, or stderr if stdout belongs to a command
+	screen  render.Printer // stdout, or stderr if a child command owns stdout
 	notices *proxy.Notices
-	trace   *trace.Trace     // or nil
-	summary *summary.Summary // or nil
-	log     *os.File         // or nil
+	trace   *trace.Trace     // nil if tracing is off
+	summary *summary.Summary // nil without --summary
+	log     *os.File         // nil without --log
 }
 
 func openProxyOutput(ctx context.Context, a *cli.App, flags *proxyFlags, hasCommand bool) (*proxyOutput, error) {
@@ -72,7 +72,7 @@ func (o *proxyOutput) observe(e traffic.Event) {
 	}
 }
 
-// traceEnded is closed if the trace cannot be written.
+// traceEnded returns a channel that is closed if the trace cannot be written.
 func (o *proxyOutput) traceEnded() <-chan struct{} {
 	if o.trace == nil {
 		return nil
@@ -80,7 +80,7 @@ func (o *proxyOutput) traceEnded() <-chan struct{} {
 	return o.trace.Done()
 }
 
-// close writes the rest of the trace, and the summary. The proxy must have ended.
+// close flushes the trace and prints the summary. The proxy must already be closed.
 func (o *proxyOutput) close(ctx context.Context) (err error) {
 	if o.trace != nil {
 		if o.trace.Close(); awaitWriter(ctx, o.trace.Done(), lastLines) {
@@ -98,17 +98,18 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 	awaitWriter(ctx, o.notices.Done(), lastNotices)
 	if o.summary != nil {
 		if file, ok := o.screen.Out.(*os.File); ok && o.screen.Terminal {
-			o.screen.Width, _, _ = term.GetSize(int(file.Fd())) // 0 is no limit
+			o.screen.Width, _, _ = term.GetSize(int(file.Fd())) // width 0 on failure means no limit
 		}
 		if o.screen.Terminal && ctx.Err() != nil {
-			fmt.Fprintln(o.screen.Out) // after the ^C
+			fmt.Fprintln(o.screen.Out) // start a new line after the echoed ^C
 		}
 		err = cmp.Or(err, o.screen.Print(o.summary.Report().View(o.screen)))
 	}
 	return err
 }
 
-// awaitWriter reports whether a writer is done. After a signal it gives up on one whose reader does not read.
+// awaitWriter waits for done to be closed and reports whether it was. Once ctx is cancelled it waits at most
+// limit, so that a stalled reader cannot keep the process from exiting.
 func awaitWriter(ctx context.Context, done <-chan struct{}, limit time.Duration) bool {
 	select {
 	case <-done:

@@ -18,17 +18,17 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// lastReplies is how long the proxy waits for the replies to the last requests of a command that has ended.
+// drainTimeout is how long the proxy waits for outstanding replies after the command exits.
 const lastReplies = time.Second
 
-// proxyRun is a proxy that is about to start.
+// proxyRun holds the state of one invocation of the proxy command.
 type proxyRun struct {
 	a         *cli.App
 	cmd       *cobra.Command
 	flags     *proxyFlags
 	cfg       proxy.Config
 	listeners proxy.Listeners
-	direct    *cli.Target // the servers
+	direct    *cli.Target // the ensemble at its real addresses
 	through   *cli.Target // the same ensemble at the proxy's addresses
 }
 
@@ -93,7 +93,8 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	return nil
 }
 
-// warnOfAccess says who can do what through the proxy.
+// warnAboutAccess tells the user who can connect to the proxy, with which credentials, and whether writes are
+// allowed.
 func (r *proxyRun) warnOfAccess() {
 	users := "every user of this machine"
 	if !r.listeners.AreLocal() {
@@ -110,12 +111,12 @@ func (r *proxyRun) warnOfAccess() {
 	}
 }
 
-// listening is the first line of a proxy without a command.
+// listenRecord is the first output record of a proxy that runs without a command.
 type listening struct {
 	Type    string   `json:"type"`
 	Connect string   `json:"connect"`
 	Listen  []string `json:"listen"`
-	Servers []string `json:"servers"` // in the same order
+	Servers []string `json:"servers"` // in the same order as Listen
 }
 
 func (r *proxyRun) untilInterrupted(out *proxyOutput) error {
@@ -141,7 +142,7 @@ func (r *proxyRun) around(argv []string, out *proxyOutput) error {
 	ctx := r.cmd.Context()
 	run := cli.Child(r.a, argv, target.ProxiedEnvironment(r.a.ChildCommand(r.direct, argv).Env, r.through))
 	if r.a.Shell.Script {
-		run.Stdin = nil // the lines that follow are not the command's
+		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
 	run.Env = slices.DeleteFunc(run.Env, func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
@@ -153,12 +154,12 @@ func (r *proxyRun) around(argv []string, out *proxyOutput) error {
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := runner.Run(ctx, run, nil)
 	p.Close(lastReplies)
-	if unwritten := out.close(ctx); unwritten != nil { // the exit code is the command's, which scripts act on
+	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
 		r.a.Warn("the trace is incomplete: " + unwritten.Error())
 	}
 	if err == nil && o.Code == 0 {
 		return r.reportFaults(nil)
 	}
-	_ = r.reportFaults(argv) // the command's own exit code comes first
+	_ = r.reportFaults(argv) // the command's exit code takes precedence
 	return r.a.ChildResult(ctx, r.cmd, "", o, err)
 }

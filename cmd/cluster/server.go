@@ -52,7 +52,7 @@ belong to one user.`,
 			o.Log = escapingWriter{a.Err}
 			o.Started = func(s localcluster.Served) {
 				sdnotify.Ready("listening on " + s.Address)
-				_ = a.Print(render.Text{Value: s, Text: s.Address}) // the server also runs with a closed stdout
+				_ = a.Print(render.Text{Value: s, Text: s.Address}) // keep serving even if stdout is closed
 			}
 			err = localcluster.Serve(cmd.Context(), o)
 			switch {

@@ -46,7 +46,7 @@ func (l *portList) Set(text string) error {
 	return nil
 }
 
-// Append, Replace and GetSlice mark the flag as a list.
+// Append, Replace and GetSlice implement pflag.SliceValue, which marks the flag as a list.
 func (l *portList) Append(text string) error { return l.Set(text) }
 
 func (l *portList) Replace(words []string) error {
@@ -63,17 +63,17 @@ func (l *portList) GetSlice() (words []string) {
 
 func (l *portList) String() string { return strings.Join(l.GetSlice(), ",") }
 
-// Type names the value in help.
+// Type returns the value name that help shows.
 func (l *portList) Type() string { return "ports" }
 
-// secret is a flag that names where a secret is, so that it is not among the arguments.
+// secretFlag reads a secret from @FILE or env:VAR, which keeps the secret out of the process arguments.
 type secret struct {
 	value  *string
 	getenv func(string) string
-	source string // as typed
+	source string // the flag value as typed
 }
 
-// secretLimit bounds a file with a secret, in bytes.
+// secretLimit is the maximum size of a secret file, in bytes.
 const secretLimit = 4 << 10
 
 // Set reads the secret.
@@ -102,5 +102,5 @@ func (s *secret) Set(text string) error {
 
 func (s *secret) String() string { return s.source }
 
-// Type names the value in help.
+// Type returns the value name that help shows.
 func (s *secret) Type() string { return "secret" }

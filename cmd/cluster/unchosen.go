@@ -8,27 +8,28 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// unchosenFile is in the folder of a cluster that was started without becoming the default, and without
-// variables that lead to it. Its script may believe that later commands go there.
+// unselectedMarker is a marker file in the directory of a cluster started with 'up --unique' but without '-o
+// env'. Such a cluster is neither the default nor selected by environment variables, but the script that
+// started it may wrongly assume that later commands go to it.
 const unchosenFile = "unchosen"
 
 func markUnchosen(s localcluster.Status) error {
 	return os.WriteFile(filepath.Join(s.Dir, unchosenFile), nil, 0o600)
 }
 
-// newerUnchosen returns the name of a marked cluster that was started after c became the default, if the line means c
-// only for being the default. Otherwise it returns "".
+// newerUnselected returns the name of a cluster with an unselectedMarker that was started after c became the
+// default. It returns "" if there is none, or if c was selected explicitly rather than by default.
 func newerUnchosen(a *cli.App, c *localcluster.Cluster, name string) string {
 	variables := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CLUSTER") + a.Shell.Getenv("ZOOCTL_CONTEXT")
 	if variables != "" || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
 		return ""
 	}
-	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // a shell has chosen its own
+	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // c was selected in zooctl's shell
 		return ""
 	}
 	chosenAt := a.Dirs().ChosenAt()
 	all := filepath.Dir(c.Folder())
-	clusters, _ := os.ReadDir(all) // without the folder, c is gone too
+	clusters, _ := os.ReadDir(all) // if this directory is missing, c is gone too
 	for _, other := range clusters {
 		if mark, err := os.Stat(filepath.Join(all, other.Name(), unchosenFile)); err == nil && mark.ModTime().After(chosenAt) {
 			return other.Name()

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// clientPath returns a path as a client with the chroot names it. Paths outside, such as /zookeeper/config, stay.
+// clientPath strips the chroot from path. Paths outside the chroot, such as /zookeeper/config, are unchanged.
 func (cfg *Config) clientPath(path string) string {
 	if rest, ok := strings.CutPrefix(path, cfg.Chroot); ok && cfg.Chroot != "" && (rest == "" || rest[0] == '/') {
 		return cmp.Or(rest, "/")
@@ -15,7 +15,7 @@ func (cfg *Config) clientPath(path string) string {
 	return path
 }
 
-// removeChroot changes one field in a request and in its parts.
+// removeChroot strips the chroot from the given path field of r and of each operation in a multi.
 func (cfg *Config) removeChroot(r *traffic.Request, field func(*traffic.Step) *string) {
 	if cfg.Chroot == "" {
 		return

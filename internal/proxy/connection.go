@@ -19,24 +19,24 @@ type connection struct {
 	number int64
 
 	session  atomic.Int64
-	expiring atomic.Bool // the proxy has sent closeSession in the client's name
-	ending   atomic.Bool // a fault ends the connection at an earlier request's reply
+	expiring atomic.Bool // the proxy has sent closeSession on the client's behalf
+	ending   atomic.Bool // a fault closes the connection at the reply to an earlier request
 
 	spoke   bool  // the client has sent a frame; written by Request, read by End
-	garbled error // likewise
-	mayEnd  bool  // the reply to the last request decides whether a fault ends the connection; only for Request
+	garbled error // error from decoding a request; written by Request, read by End
+	mayEnd  bool  // the reply to the last request decides whether a fault closes the connection; used only by Request
 	heard   bool  // the server has sent a frame; written by Reply, read by End
-	over    bool  // the end of the session has been reported; written by Reply, read by End
+	over    bool  // the session was reported as closed or expired; written by Reply, read by End
 }
 
-// call is a request on its way.
+// call is a request in flight.
 type call struct {
 	*traffic.Request
 
 	began          time.Time
 	choice         fault.Choice
-	rule           *fault.Rule   // that disturbs it, or nil
-	effective      *fault.Active // the rule whose effect is complete when the call is reported, or nil
+	rule           *fault.Rule   // the fault rule applied to the request, or nil
+	effective      *fault.Active // the rule to mark as having taken effect when the call is reported, or nil
 	followsServers bool
 }
 
@@ -67,12 +67,13 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 		c.deliverEarlierReplies(&frame)
 		c.mayEnd = false
 	}
-	if c.ending.Load() { // else a race would decide what the server gets and the rules count
+	if c.ending.Load() { // drop later requests, or timing would decide which reach the server and the rules
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
 	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(k) {
-		// The client has probably given this connection up. It must not take the session from a newer one.
+		// The client has probably abandoned this connection. Forwarding the connect request could take the
+		// session away from a newer connection.
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	if c.proxy.cfg.ReadOnly && mayWrite(request) {
@@ -143,7 +144,7 @@ func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
 }
 
 func (c *connection) notification(frame *relay.Reply) relay.Action {
-	if c.expiring.Load() { // a client never sees the ephemeral znodes of its expired session go
+	if c.expiring.Load() { // after a real expiry, a client never sees its ephemeral znodes being deleted
 		return relay.Drop
 	}
 	if frame.Xid == wire.XidNotification {

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// disturbRequest does the part of a rule that comes before the server has the request.
+// injectOnRequest applies the part of a fault rule that acts before the request reaches the server.
 func (c *connection) disturbRequest(frame *relay.Request, k *call) relay.Fate {
 	switch k.rule.Action {
 	case fault.LoseRequest:
@@ -19,7 +19,8 @@ func (c *connection) disturbRequest(frame *relay.Request, k *call) relay.Fate {
 	case fault.LoseReply:
 		c.ending.Store(true)
 	case fault.Expire:
-		// No request ends another client's session, and the owner's own connection has all the rights that this needs.
+		// Simulate expiry by sending closeSession on the client's own connection. No request can close
+		// another client's session, and this connection already has the necessary rights.
 		c.deliverEarlierReplies(frame)
 		c.ending.Store(true)
 		c.expiring.Store(true)
@@ -37,13 +38,15 @@ func (c *connection) disturbRequest(frame *relay.Request, k *call) relay.Fate {
 	return relay.Fate{}
 }
 
-// deliverEarlierReplies makes a fault begin exactly at its request, also for a client that sends without waiting.
+// deliverEarlierReplies waits for the replies to all earlier requests, so that a fault starts exactly at this
+// request even if the client pipelines requests.
 func (c *connection) deliverEarlierReplies(frame *relay.Request) {
 	frame.Flush()
 	c.link.Drain(replyPatience)
 }
 
-// holdSilencedConnect waits until the silence of the session ends, and reports whether there was one.
+// holdSilencedConnect blocks a connect request while a silence fault is active for its session. It reports
+// whether it had to wait.
 func (c *connection) holdSilencedConnect(k *call) bool {
 	until := c.proxy.silencedUntil(c.session.Load())
 	if !time.Now().Before(until) {
@@ -54,12 +57,12 @@ func (c *connection) holdSilencedConnect(k *call) bool {
 	return true
 }
 
-// disturbReply does the part of a rule that comes after the server has answered.
+// injectOnReply applies the part of a fault rule that acts on the server's reply.
 func (c *connection) disturbReply(frame *relay.Reply, k *call) relay.Action {
 	switch k.rule.Action {
 	case fault.LoseReply, fault.Expire:
 		return relay.Cut
-	case fault.Delay: // from the time of the request, so that the delays of pipelined requests do not add up
+	case fault.Delay: // measured from the request, so that the delays of pipelined requests do not add up
 		k.effective.MarkEffect()
 		if frame.Flush(); !c.link.Sleep(k.began.Add(k.rule.Time)) {
 			return relay.Cut
@@ -72,9 +75,9 @@ func (c *connection) disturbReply(frame *relay.Reply, k *call) relay.Action {
 	return relay.Pass
 }
 
-// judgeReplyToWrite applies the rules that must know whether the server has carried a write out.
+// injectOnWriteReply applies the rules that depend on whether the server accepted a write.
 func (c *connection) judgeReplyToWrite(k *call) relay.Action {
-	if k.rule != nil && k.rule.Action == fault.Error { // the server has not got it
+	if k.rule != nil && k.rule.Action == fault.Error { // the request never reached the server
 		return relay.Pass
 	}
 	refused := k.Code != wire.CodeOK
@@ -104,7 +107,8 @@ func failsSingleReads(k *call) bool {
 	return k.Op == wire.OpMultiRead && !k.Opaque && isErrorOfPart(k.rule.Code)
 }
 
-// errorAnswer returns the reply by which a server would refuse the request, or nil if the server must answer first.
+// errorAnswer builds the reply that a server would send to reject the request. It returns nil if the request
+// must be forwarded, so that failReads can modify the real reply.
 func errorAnswer(k *call) *relay.Answer {
 	if failsSingleReads(k) {
 		return nil
@@ -119,7 +123,7 @@ func errorAnswer(k *call) *relay.Answer {
 	return &relay.Answer{Body: refusedMulti{len(k.Parts), failed, k.rule.Code}}
 }
 
-// refusedMulti is the reply to a multi of which the part with the index failed has an error.
+// rejectedMulti is the reply to a multi whose operation at index failed returned code.
 type refusedMulti struct {
 	parts, failed int
 	code          wire.Code
@@ -136,14 +140,15 @@ func (m refusedMulti) Append(b []byte) []byte {
 			b = appendErrorResult(b, wire.CodeRuntimeInconsistency)
 		}
 	}
-	return new(wire.MultiResponse).Append(b) // the end of the list
+	return new(wire.MultiResponse).Append(b) // list terminator
 }
 
 func appendErrorResult(b []byte, code wire.Code) []byte {
 	return wire.AppendInt32(wire.AppendMultiHeader(b, wire.OpError, false, code), int32(code))
 }
 
-// failReads replaces the matching results of a multiRead, whose reads succeed or fail each by itself.
+// failReads replaces the matching results of a multiRead with errors. The reads in a multiRead succeed or
+// fail independently.
 func failReads(frame *relay.Reply, k *call) {
 	body := make([]byte, 0, len(frame.Body))
 	d := wire.NewDecoder(frame.Body)

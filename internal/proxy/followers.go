@@ -12,14 +12,16 @@ import (
 
 const configPath = "/zookeeper/config"
 
-// followsServers reports whether a request is that of a client which moves to the servers in the reply, as Curator
-// does. A read without a watch may be that of a tool which writes the members back.
+// tracksConfig reports whether r reads and watches the ensemble configuration. Clients such as Curator do
+// this and then switch to the servers in the reply, which would bypass the proxy. A read without a watch does
+// not count, because it may come from a tool that writes the member list back.
 func followsServers(r *traffic.Request) bool {
 	return r.Op == wire.OpGetData && r.Watch && r.Path == configPath
 }
 
-// addressesForFollowers returns nil if such clients must keep their connection string: the proxy does not know by
-// which name they reach it, or they could drop a chroot that they have not chosen.
+// advertisedAddresses returns the proxy addresses to give to clients that track the configuration. It returns
+// nil if they must keep their connection string: with a wildcard listener the proxy does not know which host
+// name they use, and with a chroot that they did not choose, switching could drop the chroot.
 func addressesForFollowers(listeners Listeners, chroot string) []string {
 	if chroot != "" || slices.ContainsFunc(listeners, func(l net.Listener) bool { return addressOf(l).IP.IsUnspecified() }) {
 		return nil
@@ -27,7 +29,8 @@ func addressesForFollowers(listeners Listeners, chroot string) []string {
 	return listeners.Addresses()
 }
 
-// replaceClientAddresses gives the members the addresses of the proxy, or none.
+// replaceClientAddresses rewrites a configuration reply so that each member's client address points to the
+// proxy. It removes the client addresses if the proxy advertises none.
 func (p *Proxy) replaceClientAddresses(frame *relay.Reply) {
 	d := wire.NewDecoder(frame.Body)
 	lines := strings.Split(string(d.Bytes()), "\n")
@@ -46,7 +49,7 @@ func (p *Proxy) replaceClientAddresses(frame *relay.Reply) {
 			continue
 		}
 		server := slices.Index(p.cfg.Servers, client)
-		if server < 0 { // it has another name here; any port of the proxy leads to the ensemble
+		if server < 0 { // the proxy knows this server by another name; any proxy port reaches the ensemble
 			server = i % len(p.forFollowers)
 		}
 		lines[i] += ";" + p.forFollowers[server]

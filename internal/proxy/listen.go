@@ -13,7 +13,7 @@ import (
 
 const loopback = "127.0.0.1"
 
-// ErrAddressOfServer is the refusal to listen where a server is expected.
+// ErrAddressOfServer means that a listen address is also the address of an upstream server.
 var ErrAddressOfServer = errors.New("it is the address of a server")
 
 // ListenError is the failure to listen on an address.
@@ -28,7 +28,8 @@ func (e *ListenError) Unwrap() error { return e.Err }
 // Listeners has a listener for each server.
 type Listeners []net.Listener
 
-// Listen opens the addresses. It refuses that of a server, since the proxy would connect to itself.
+// Listen listens on each address. It rejects the address of any of the servers, because the proxy would
+// connect to itself.
 func Listen(addresses, servers []string) (Listeners, error) {
 	var all Listeners
 	for _, address := range addresses {
@@ -36,7 +37,7 @@ func Listen(addresses, servers []string) (Listeners, error) {
 		if err != nil {
 			all.Close()
 			if op, ok := errors.AsType[*net.OpError](err); ok {
-				err = op.Err // its text repeats the address
+				err = op.Err // OpError's message would repeat the address
 			}
 			return nil, &ListenError{address, err}
 		}
@@ -79,7 +80,7 @@ func (all Listeners) Close() {
 	}
 }
 
-// Addresses returns where clients on this machine connect.
+// Addresses returns the addresses at which local clients can reach the listeners.
 func (all Listeners) Addresses() []string {
 	addresses := make([]string, len(all))
 	for i, l := range all {

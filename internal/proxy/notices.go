@@ -5,11 +5,11 @@ import (
 	"sync"
 )
 
-// maxNotices bounds what a client that fails in ever new ways can make the proxy say.
+// maxNotices limits the number of distinct messages, so that a misbehaving client cannot flood stderr.
 const maxNotices = 20
 
-// Notices passes each different message on once, from a goroutine of its own: stderr may block, and no client
-// must wait for it.
+// Notices shows each distinct message once. It uses a separate goroutine so that a blocked stderr never
+// delays a client.
 type Notices struct {
 	queue chan string
 	done  chan struct{}
@@ -21,7 +21,7 @@ type Notices struct {
 // StartNotices calls show for the messages, until Close.
 func StartNotices(show func(string)) *Notices {
 	n := &Notices{queue: make(chan string, maxNotices+2), done: make(chan struct{}), seen: make(map[string]bool)}
-	go func() { // ends with the queue
+	go func() { // exits when the queue is closed
 		defer close(n.done)
 		for text := range n.queue {
 			show(text)
@@ -30,7 +30,7 @@ func StartNotices(show func(string)) *Notices {
 	return n
 }
 
-// Add never blocks.
+// Add queues a message, unless it is a duplicate or the limit is reached. It never blocks.
 func (n *Notices) Add(text string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -40,19 +40,21 @@ func (n *Notices) Add(text string) {
 	}
 }
 
-// AddSlowTrace says that the trace leaves events out, however many notices have come before. Call it only once.
-// The trace drops events before it slows a client, since a slower client behaves differently.
+// AddSlowTrace queues a notice that the trace is dropping events. It is exempt from the limit and must be
+// called at most once. The trace drops events rather than slow a client down, because that would change the
+// client's behaviour.
 func (n *Notices) AddSlowTrace() {
 	n.queue <- "the trace is read too slowly: it leaves events out, so that no client waits; --summary counts all"
 }
 
-// AddCutTrace says that the end of the trace is missing, likewise.
+// AddTruncatedTrace queues a notice that the end of the trace is missing. It is exempt from the limit and
+// must be called at most once.
 func (n *Notices) AddCutTrace(events int64) {
 	n.queue <- fmt.Sprintf("the trace is incomplete: its reader has not taken the last %d events", events)
 }
 
-// Close ends the notices. Done tells when the rest has been shown.
+// Close closes the queue. Use Done to wait for the remaining messages to be shown.
 func (n *Notices) Close() { close(n.queue) }
 
-// Done is closed when all is shown after Close.
+// Done returns a channel that is closed once all messages have been shown after Close.
 func (n *Notices) Done() <-chan struct{} { return n.done }

@@ -1,5 +1,5 @@
-// Package proxy stands between clients and an ensemble, as 'zooctl proxy' does: a listener for each server, whose
-// connections it reports and disturbs. Package relay moves the frames.
+// Package proxy implements the ZooKeeper proxy behind 'zooctl proxy'. It has one listener per server, reports
+// the traffic as events and injects faults. Package relay forwards the frames.
 package proxy
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// requestOverhead is room for what a request has besides a value of the largest size.
+// requestOverhead is the number of bytes by which a request may exceed the maximum value size.
 const requestOverhead = 1 << 20
 
 // replyPatience bounds the wait for the outstanding replies of a server that hangs.
@@ -25,30 +25,30 @@ const replyPatience = 20 * time.Second
 // Config describes a proxy.
 type Config struct {
 	Servers        []string
-	TLS            *ops.TLS // towards the servers; nil is none
+	TLS            *ops.TLS // for connections to the servers; nil disables TLS
 	ConnectTimeout time.Duration
 	MaxBuffer      int // the servers' jute.maxbuffer, if it is known
 	ReadOnly       bool
 	KeepValues     bool
 	Faults         *fault.Injector
-	Chroot         string // rules and events have the paths below it without it
+	Chroot         string // stripped from paths before rules and events see them
 
-	// Observe gets each event, and Problem what the user must know even without a trace. They are called from the
-	// goroutines of the connections, and must not block.
+	// Observe receives every event. Problem receives messages that the user must see even without a trace.
+	// Both are called from connection goroutines and must not block.
 	Observe func(traffic.Event)
 	Problem func(string)
 }
 
-// Proxy stands in front of an ensemble.
+// Proxy forwards client connections to an ensemble.
 type Proxy struct {
 	cfg         Config
 	relays      []*relay.Relay
 	connections atomic.Int64
 
-	forFollowers []string // by server; see addressesForFollowers
+	forFollowers []string // indexed by server; see advertisedAddresses
 
 	mu       sync.Mutex
-	silenced map[int64]time.Time // until when, by session
+	silenced map[int64]time.Time // end of the silence fault, by session ID
 }
 
 // Start serves each server on the listener with the same index.
@@ -58,7 +58,7 @@ func Start(listeners []net.Listener, cfg Config) *Proxy {
 		server := &upstream{address: address}
 		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*call]{
 			MaxRequest: cfg.MaxBuffer + requestOverhead,
-			Linger:     replyPatience, // the trace gets the result of a last request that its client has not waited for
+			Linger:     replyPatience, // trace the last reply even if the client disconnects without waiting for it
 			Dial:       func(ctx context.Context) (net.Conn, error) { return server.dial(ctx, &cfg) },
 			Accept: func(link *relay.Link) relay.Handler[*call] {
 				return &connection{proxy: p, link: link, server: server, number: p.connections.Add(1)}
@@ -68,7 +68,8 @@ func Start(listeners []net.Listener, cfg Config) *Proxy {
 	return p
 }
 
-// Close ends the proxy. Connections have the grace to end by themselves. No event comes after it has returned.
+// Close shuts the proxy down, giving connections the grace period to finish. No events are reported after it
+// returns.
 func (p *Proxy) Close(grace time.Duration) {
 	var closing sync.WaitGroup
 	for _, r := range p.relays {
@@ -77,7 +78,7 @@ func (p *Proxy) Close(grace time.Duration) {
 	closing.Wait()
 }
 
-// silence makes the silence of a session hold for its later connections, to any server.
+// silence records a silence fault, so that it also applies when the session reconnects to any server.
 func (p *Proxy) silence(session int64, until time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

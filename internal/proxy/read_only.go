@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// mayWrite reports whether a request may change znodes. What zooctl does not know may.
+// mayWrite reports whether a request may change znodes. Unknown operations are assumed to write.
 func mayWrite(r *traffic.Request) bool {
 	return r.Opaque || r.Writes()
 }

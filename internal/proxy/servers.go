@@ -29,7 +29,8 @@ func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
 	return conn, nil
 }
 
-// AwaitServer fails unless a server accepts a connection, now or within the time to wait. It opens no session.
+// AwaitServer waits up to wait for any server to accept a connection. It tries at least once and opens no
+// session.
 func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
 	for deadline := time.Now().Add(wait); ; {
 		err := cfg.reachAny(ctx)

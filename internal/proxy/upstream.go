@@ -10,8 +10,9 @@ import (
 type upstream struct {
 	address string
 
-	// hangsUp is set while the server ends connections without a word. zooctl's client then tries a TLS handshake
-	// to find the reason, which is no mistake of the user.
+	// hangsUp is true while the server is unreachable or closes connections without replying. zooctl's client
+	// then tries a TLS handshake to diagnose the failure, so the proxy must not report that handshake as a
+	// user error.
 	hangsUp atomic.Bool
 }
 

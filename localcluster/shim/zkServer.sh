@@ -1,6 +1,7 @@
 #!/bin/sh
-# Starts and stops a server of zooctl as the script of this name does for Apache
-# ZooKeeper: the same words, the same files, the same environment, and no Java.
+# Replacement for Apache ZooKeeper's zkServer.sh that runs a zooctl server and needs no Java. It uses
+# the same commands, files and environment variables. Do not change the next line: zooctl recognizes a
+# shim directory by it.
 # 'zooctl server shim' has written it.
 
 zooctl=${ZOOCTL:-@ZOOCTL@}
@@ -17,16 +18,16 @@ ZOOCFGDIR=${ZOOCFGDIR:-$prefix/conf}
 [ -f "$ZOOCFGDIR/zookeeper-env.sh" ] && . "$ZOOCFGDIR/zookeeper-env.sh"
 cfg=$ZOOCFGDIR/${ZOOCFG:-zoo.cfg}
 [ -f "$ZOOCFGDIR/java.env" ] && . "$ZOOCFGDIR/java.env"
-export JVMFLAGS SERVER_JVMFLAGS KAFKA_OPTS # zooctl reads the -D in them
+export JVMFLAGS SERVER_JVMFLAGS KAFKA_OPTS # zooctl reads their -D options
 
-# A name alone is a file in the configuration's folder; a path is a path.
+# A name without a slash is relative to the configuration directory.
 case ${2-} in
 '') ;;
 */*) cfg=$2 ;;
 *) cfg=$ZOOCFGDIR/$2 ;;
 esac
 
-# value KEY prints what the configuration says of a key.
+# value KEY prints the value of KEY in the configuration file.
 value() {
 	sed -n "s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" "$cfg" 2>/dev/null | sed -e 's/[[:space:]]*$//' -e '$!d'
 }
@@ -38,8 +39,7 @@ files() {
 	out=$logs/zookeeper-${USER:-$(id -un)}-server-${HOSTNAME:-$(uname -n)}.out
 }
 
-# is_ours PID tells whether a process is a server of zooctl, and not another
-# program that has got its number.
+# is_ours PID succeeds if PID is a zooctl server, and not another process that has reused the PID.
 is_ours() {
 	kill -0 "$1" 2>/dev/null || return 1
 	if [ -r "/proc/$1/cmdline" ]; then
@@ -73,7 +73,7 @@ start() {
 		return 1
 	fi
 	mkdir -p "$data" "$logs" "$(dirname "$pidfile")" || return 1
-	: >"$out" # or the loop below may find what an earlier server said
+	: >"$out" # truncate first, or the loop below may match an earlier server's output
 	nohup "$zooctl" server --config "$cfg" >"$out" 2>&1 </dev/null &
 	pid=$!
 	if ! printf %s "$pid" >"$pidfile"; then

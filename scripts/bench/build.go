@@ -17,7 +17,7 @@ import (
 
 const module = "github.com/zooctl/zooctl"
 
-// build makes the program of a package in dir, as for a release, and returns its path.
+// build compiles pkg into dir like a release build, and returns the path of the executable.
 func build(ctx context.Context, dir, pkg string) (string, error) {
 	return buildAs(ctx, filepath.Join(dir, path.Base(pkg)), pkg)
 }
@@ -30,20 +30,21 @@ func buildAs(ctx context.Context, exe, pkg string, flags ...string) (string, err
 	return install(linked, exe)
 }
 
-// install copies a program to exe, as a package manager does. The linker leaves its own output in the page cache in
-// small pieces, which adds 2 ms to each start of zooctl, but not to that of an installed peer.
+// install copies a program to exe, as a package manager would. The linker leaves its output fragmented in the
+// page cache, which would add 2 ms to each start of zooctl but not to the installed programs it is compared
+// with.
 func install(from, exe string) (string, error) {
 	program, err := os.ReadFile(from)
 	if err != nil {
 		return "", err
 	}
-	syscall.ForkLock.RLock() // a child that inherits the open file would make it busy
+	syscall.ForkLock.RLock() // a child that inherited the open file would cause ETXTBSY
 	defer syscall.ForkLock.RUnlock()
 	return exe, os.WriteFile(exe, program, 0o700) //nolint:gosec // it is a program
 }
 
-// buildWithLibraries makes the program of a package in dir, with a blank import of each library that zooctl imports.
-// Go initializes them at every start, so no program with these libraries can be faster.
+// buildWithLibraries is like build, but adds a blank import of every library that zooctl imports. Go
+// initializes them at each start, so the result is a lower bound for any program that uses them.
 func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 	imports, err := goTool(ctx, "list", "-deps", "-f", `{{if .Module}}{{if .Module.Main}}{{join .Imports "\n"}}{{end}}{{end}}`, module+"/cmd/zooctl")
 	if err != nil {
@@ -55,7 +56,7 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 			source = fmt.Appendf(source, "import _ %q\n", library)
 		}
 	}
-	source = append(source, "func init() { debug.SetGCPercent(200) }\n"...) // as zooctl does, or these would cost a collection
+	source = append(source, "func init() { debug.SetGCPercent(200) }\n"...) // like zooctl, to avoid a garbage collection at startup
 	folder, err := goTool(ctx, "list", "-f", "{{.Dir}}", pkg)
 	if err != nil {
 		return "", err
@@ -68,7 +69,7 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 	return buildAs(ctx, exe, pkg, "-overlay", exe+".json")
 }
 
-// goTool returns what the go command prints.
+// goTool runs the go command and returns its output.
 func goTool(ctx context.Context, args ...string) (string, error) {
 	var talk bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", args...)

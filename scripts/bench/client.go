@@ -28,8 +28,7 @@ func connect(ctx context.Context, server string) (*zk.Conn, error) {
 	}
 }
 
-// silent drops what the library would write on standard error: what matters comes
-// back as an error.
+// discardLogger discards go-zookeeper's log output. Failures are also returned as errors.
 type silent struct{}
 
 func (silent) Printf(string, ...any) {}

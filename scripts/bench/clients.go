@@ -10,14 +10,14 @@ import (
 // client is a client library on one ensemble.
 type client struct {
 	title     string
-	warmTurns int // turns that are not counted
+	warmTurns int // number of unmeasured warm-up runs
 	turn      func(context.Context, *figures) error
 }
 
-// side is a warm ensemble with its clients.
+// engineSetup is a warmed-up ensemble and its clients.
 type side struct {
 	engine  string
-	about   figures // the title and the runtime
+	about   figures // only title and runtime are set
 	clients []client
 	warmUp  string
 }
@@ -43,8 +43,8 @@ func measureClients(ctx context.Context, o *options, talk io.Writer) (string, er
 	return machineLine(o, &r) + "\n\n" + warmUps + "\n" + r.table(o.engines), err
 }
 
-// clientRound gives each client a turn on each engine. Each round begins with another client and
-// another engine, so that none gains from its place in the order.
+// clientRound measures each client once on each engine. The order of clients and engines rotates with each
+// round, to avoid ordering bias.
 func clientRound(ctx context.Context, round int, sides []side, r *results) error {
 	for i := range sides[0].clients {
 		for _, s := range rotated(sides, round) {
@@ -67,7 +67,8 @@ func rotated[T any](all []T, by int) []T {
 	return slices.Concat(all[by:], all[:by])
 }
 
-// withSides starts and warms a side for each engine that has none yet, and calls use while all run.
+// withEngines recursively starts and warms up the remaining engines, and calls use while all of them are
+// running.
 func withSides(ctx context.Context, o *options, sides []side, use func([]side) error) error {
 	if len(sides) == len(o.engines) {
 		return use(sides)

@@ -8,10 +8,12 @@ import (
 	"strings"
 )
 
-// minFarRuns is the least number of runs over the distance, whose times vary little.
+// minFarRuns is the minimum number of runs with simulated network latency. It is small because those times
+// vary little.
 const minFarRuns = 7
 
-// measureCommands runs commands in turn: first beside the servers, and then at a distance.
+// measureCommands times interleaved runs of the commands, first on loopback and then with simulated network
+// latency.
 func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
 	small, err := build(ctx, b.dir, module+"/scripts/bench/small")
 	if err != nil {
@@ -50,7 +52,8 @@ func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed
 		machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far)), nil
 }
 
-// prepareCommands starts etcd, and writes what the commands read. It returns the addresses and the version of etcd.
+// prepareCommands starts etcd and writes the data that the commands read. It returns etcd's addresses and
+// version.
 func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err error) {
 	value := strings.Repeat("v", valueSize)
 	for path, data := range map[string]string{"/bench-get": value, "/bench-lock": ""} {
@@ -69,7 +72,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 	return strings.ReplaceAll(strings.Join(urls, ","), "http://", ""), version, err
 }
 
-// clientPrograms are the files of the programs that are compared.
+// clientPrograms holds the paths of the executables to compare.
 type clientPrograms struct{ zooctl, small, floor, zkCli string }
 
 func (p clientPrograms) commands(servers, etcd string, runs int) []command {
@@ -91,8 +94,8 @@ func (p clientPrograms) commands(servers, etcd string, runs int) []command {
 	}
 }
 
-// commandTable renders the wall times at both distances, and their ratios to the first command, which are ratios of
-// runs that came one after the other.
+// commandTable renders the wall times with and without network latency, and their ratios to the first
+// command. Each ratio is computed from runs of the same iteration.
 func commandTable(near, far []command) string {
 	var b strings.Builder
 	b.WriteString("| command | at 0 ms | to the first | at 30 ms | to the first | round trips |\n|---|---|---|---|---|---|\n")

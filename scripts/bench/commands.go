@@ -20,7 +20,7 @@ import (
 type command struct {
 	title string
 	argv  []string
-	want  string // what it must print, or contain
+	want  string // expected output; a substring unless exact is set
 	exact bool
 	runs  int
 	times []float64
@@ -29,15 +29,15 @@ type command struct {
 // zkCliRuns limits the runs of zkCli.sh, each of which starts a JVM.
 const zkCliRuns = 5
 
-// testbed is an embedded ensemble for commands.
+// testbed is an embedded ensemble and a scratch directory for benchmarking commands.
 type testbed struct {
-	dir     string // for their files
-	zooctl  string // the program
+	dir     string // scratch directory
+	zooctl  string // path of the executable
 	servers string
 	conn    *zk.Conn
 }
 
-// onBed calls measure with a bed and a context, which are gone afterwards.
+// withTestbed returns a measurement that sets up a testbed, calls measure and cleans up.
 func onBed(measure func(context.Context, *options, io.Writer, *testbed) (string, error)) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (_ string, err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
@@ -65,12 +65,12 @@ func onBed(measure func(context.Context, *options, io.Writer, *testbed) (string,
 	}
 }
 
-// environment returns that of the commands, which keeps them from the user's files.
+// environment returns an environment that isolates commands from the user's configuration and state.
 func (b *testbed) environment() []string {
 	return append(os.Environ(), "HOME="+b.dir, "XDG_STATE_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir, "ZOO_LOG_DIR="+b.dir, "ETCDCTL_API=3")
 }
 
-// program puts the zooctl to measure into dir: the one of -zooctl, or one that it builds.
+// program installs the zooctl executable in dir and returns its path. It builds zooctl unless -zooctl is set.
 func (o *options) program(ctx context.Context, dir string) (string, error) {
 	if o.zooctl != "" {
 		return install(o.zooctl, filepath.Join(dir, "zooctl"))
@@ -80,7 +80,7 @@ func (o *options) program(ctx context.Context, dir string) (string, error) {
 
 // runAll runs the commands in turn: first, second, …, first, second, …
 func runAll(ctx context.Context, cmds []command, dir string, env []string) error {
-	const warm = 2 // of the file cache; not counted
+	const warm = 2 // unmeasured runs that warm the file cache
 	most := slices.MaxFunc(cmds, func(a, b command) int { return a.runs - b.runs }).runs
 	for i := range most + warm {
 		for j := range cmds {
@@ -100,7 +100,7 @@ func runAll(ctx context.Context, cmds []command, dir string, env []string) error
 	return nil
 }
 
-// run runs the command once, from its start to its end, and checks its answer.
+// run runs the command once, checks its output and returns its wall time.
 func (c *command) run(ctx context.Context, dir string, env []string) (time.Duration, error) {
 	var out, talk bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
@@ -123,7 +123,7 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 
 var errNoZkCli = errors.New("there is no zkCli.sh: give the folder of Apache ZooKeeper with -dist")
 
-// zkCli returns the client that comes with Apache ZooKeeper, or "".
+// zkCli returns the path of Apache's zkCli.sh, or "" if it is not found.
 func zkCli(dist string) string {
 	for _, dir := range []string{dist, os.Getenv("ZOOKEEPER_HOME"), "/usr/share/zookeeper"} {
 		if script := filepath.Join(dir, "bin", "zkCli.sh"); dir != "" && isFile(script) {

@@ -11,17 +11,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// pingEvery keeps the sessions of a crowd alive.
+// pingEvery is the ping interval that keeps the sessions of a sessionPool alive.
 const pingEvery = sessionTimeout / 4
 
-// crowd is many sessions that watch one znode and do nothing else.
+// sessionPool is a large set of sessions that watch one znode and are otherwise idle.
 type crowd struct {
 	servers []string
 	path    string
 	all     []*rawSession
 
 	mu      sync.Mutex
-	more    sync.Cond // signalled with every count
+	more    sync.Cond // broadcast after each received frame or read error
 	events  int
 	replies int
 	err     error // the error of the first reader that failed
@@ -34,7 +34,7 @@ type crowd struct {
 func newCrowd(servers []string, path string) *crowd {
 	c := &crowd{servers: servers, path: path, stop: make(chan struct{})}
 	c.more.L = &c.mu
-	c.wg.Go(c.keepAlive) // ends with leave
+	c.wg.Go(c.keepAlive) // runs until close
 	return c
 }
 
@@ -60,7 +60,7 @@ func (c *crowd) grow(ctx context.Context, n int) error {
 		if err := r.nc.SetDeadline(time.Time{}); err != nil {
 			return err
 		}
-		c.wg.Go(func() { c.listen(r) }) // ends with the connection, which leave closes
+		c.wg.Go(func() { c.listen(r) }) // exits when the connection is closed
 	}
 	c.mu.Lock()
 	c.all = append(c.all, fresh...)
@@ -98,7 +98,7 @@ func (c *crowd) listen(r *rawSession) {
 	}
 }
 
-// arm has every session leave a watch on the data and one on the children.
+// arm sets a data watch and a child watch from every session.
 func (c *crowd) arm(ctx context.Context) error {
 	c.mu.Lock()
 	want := c.replies + 2*len(c.all)
@@ -114,7 +114,7 @@ func (c *crowd) arm(ctx context.Context) error {
 	return c.until(ctx, func() bool { return c.replies >= want })
 }
 
-// expect returns how many events there will have been when every watch has fired.
+// expectedEvents returns the total event count that is reached once every watch has fired.
 func (c *crowd) expect() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -126,7 +126,7 @@ func (c *crowd) wait(ctx context.Context, events int) error {
 	return c.until(ctx, func() bool { return c.events >= events })
 }
 
-// until waits for a condition, which is asked for under the lock.
+// waitUntil waits until done returns true. It calls done with c.mu held.
 func (c *crowd) until(ctx context.Context, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
@@ -146,7 +146,7 @@ func (c *crowd) until(ctx context.Context, done func() bool) error {
 	return nil
 }
 
-// keepAlive pings for all sessions. It ends with stop.
+// keepAlive sends pings on all sessions until c.stop is closed.
 func (c *crowd) keepAlive() {
 	t := time.NewTicker(pingEvery)
 	defer t.Stop()
@@ -160,12 +160,12 @@ func (c *crowd) keepAlive() {
 		all := c.all
 		c.mu.Unlock()
 		for _, r := range all {
-			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // its reader sees the end
+			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // listen reports a broken connection
 		}
 	}
 }
 
-// leave ends all sessions' connections and waits for their readers.
+// close closes all connections and waits for their reader goroutines.
 func (c *crowd) leave() {
 	c.mu.Lock()
 	c.left = true
@@ -183,7 +183,7 @@ func (r *rawSession) send(op wire.Op, body wire.Record) error {
 	return err
 }
 
-// loader fills a tree, many creations in a request and many requests under way.
+// loader populates a tree quickly by pipelining multi requests.
 type loader struct {
 	rawSession
 
@@ -191,7 +191,7 @@ type loader struct {
 	dirs int
 }
 
-// The shape of what a loader sends.
+// A loader sends perRequest creates in each multi, and keeps up to loaderInFlight multis in flight.
 const (
 	perRequest = 200
 	underWay   = 8
@@ -232,7 +232,7 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 	return l.submit(ctx, &ops, &waiting, 0)
 }
 
-// submit sends the operations, and reads replies until no more than most are pending.
+// submit sends ops as one multi, then reads replies until *waiting <= most.
 func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, most int) error {
 	if err := l.nc.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
 		return err

@@ -28,9 +28,9 @@ const (
 type diskCommand struct {
 	title string
 	argv  []string
-	lines int // it prints at least so many
+	lines int // minimum number of output lines
 
-	cpu  []float64 // seconds, of each round
+	cpu  []float64 // CPU seconds per round
 	peak int64
 }
 
@@ -76,7 +76,8 @@ func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err
 	return facts + "\n\n" + diskTable(cmds), err
 }
 
-// writeDisk leaves an empty snapshot and a log with all transactions, and returns the server's version.
+// writeDisk has the server write an empty snapshot and one log with all transactions. It returns the server's
+// version.
 func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
 	server.JVM = []string{"-Dzookeeper.snapCount=100000000", "-Dzookeeper.forceSync=no"}
 	if err := server.Start(); err != nil {
@@ -91,7 +92,7 @@ func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = c.Close() }() // nothing depends on it
+	defer func() { _ = c.Close() }() // best effort
 	value := bytes.Repeat([]byte("v"), valueSize)
 	parent := func(n int) string { return fmt.Sprintf("/p%03d", n%(diskZnodes/treeWidth)) }
 	path := func(n int) string { return fmt.Sprintf("%s/znode-%07d", parent(n), n) }
@@ -143,7 +144,7 @@ func diskCommands(zooctl string, server *apachetest.Server) []*diskCommand {
 	}
 }
 
-// run measures processor time, which depends less on other work of the machine than wall time does.
+// run measures CPU time, which is less sensitive than wall time to other load on the machine.
 func (c *diskCommand) run(ctx context.Context, dir string) error {
 	out, err := os.Create(filepath.Join(dir, "out"))
 	if err != nil {
@@ -158,7 +159,7 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 		return err
 	}
 	peak := make(chan int64, 1)
-	go func() { peak <- peakMemory(cmd.Process.Pid) }() // ends with the process
+	go func() { peak <- peakMemory(cmd.Process.Pid) }() // returns when the process exits
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("%s: %w: %s", c.title, err, bytes.TrimSpace(stderr.Bytes()))
 	}
@@ -171,7 +172,7 @@ func (c *diskCommand) run(ctx context.Context, dir string) error {
 	return err
 }
 
-// diskTable compares the commands that list transactions with the first one.
+// diskTable renders the results. Commands that list all transactions are compared with the first command.
 func diskTable(cmds []*diskCommand) string {
 	var b strings.Builder
 	b.WriteString("| command | processor time | times as fast | peak memory |\n|---|---|---|---|\n")

@@ -8,10 +8,11 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 )
 
-// farRoundTrip is the round trip to distant servers.
+// farRoundTrip is the simulated round-trip time to remote servers.
 const farRoundTrip = 30 * time.Millisecond
 
-// distant returns addresses at which servers are a farRoundTrip away, until ctx ends. Lists have commas.
+// withLatency puts a proxy that adds farRoundTrip in front of each server, until ctx is cancelled. It takes
+// and returns comma-separated addresses.
 func distant(ctx context.Context, servers string) (string, error) {
 	var far []string
 	for addr := range strings.SplitSeq(servers, ",") {

@@ -20,8 +20,8 @@ func startEtcd(ctx context.Context, dir string) (string, error) {
 	return strings.Join(urls, ""), err
 }
 
-// startEtcds starts n servers of etcd, with their data on the same disk as the others', and returns their
-// addresses. If etcd is not installed, the error is exec.ErrNotFound.
+// startEtcds starts an etcd cluster of n servers and returns their client URLs. Its data is on the same disk
+// as ZooKeeper's. If etcd is not installed, the error is exec.ErrNotFound.
 func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
 	for _, name := range []string{"etcd", "etcdctl"} {
 		if _, err := exec.LookPath(name); err != nil {
@@ -56,7 +56,7 @@ func startEtcds(ctx context.Context, dir string, n int) ([]string, error) {
 	}
 }
 
-// freeURLs returns addresses on loopback for etcd, which opens its sockets itself.
+// freeURLs returns n loopback URLs with unused ports, for programs such as etcd that open their own sockets.
 func freeURLs(n int) (urls []string, err error) {
 	for range n {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -77,12 +77,12 @@ func etcdVersion(ctx context.Context) (version string, err error) {
 	return version, err
 }
 
-// etcdctl is a command line for a server of etcd.
+// etcdctl returns the command line that runs etcdctl against url.
 func etcdctl(url string, args ...string) []string {
 	return append([]string{"env", "ETCDCTL_API=3", "etcdctl", "--endpoints", url}, args...)
 }
 
-// putEtcd sets the key that is watched.
+// putEtcd sets the value of etcdKey.
 func putEtcd(ctx context.Context, url, value string) error {
 	body := fmt.Sprintf(`{"key":%q,"value":%q}`, base64.StdEncoding.EncodeToString([]byte(etcdKey)), base64.StdEncoding.EncodeToString([]byte(value)))
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/v3/kv/put", strings.NewReader(body))

@@ -19,8 +19,8 @@ type everydayRow struct {
 	unit  unit
 }
 
-// everydayRows are what is measured with each everyday client, in the order in which their programs
-// print it.
+// everydayRows lists the metrics for each ordinary client library, in the order in which everyday.py and
+// Everyday.java print them.
 var everydayRows = []everydayRow{
 	{fmt.Sprintf("create, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("set, %d in flight", inFlight), perSecond},
@@ -30,11 +30,12 @@ var everydayRows = []everydayRow{
 	{"one get, nothing else under way (p50)", seconds},
 }
 
-// costRows follow for go-zookeeper. They show how much of a write's cost faster servers can remove.
+// costRows are extra metrics for go-zookeeper only. They show how much of a write's CPU cost a faster server
+// could save.
 var costRows = []everydayRow{{"CPU of the servers for a set", seconds}, {"CPU of the client for a set", seconds}}
 
-// withClients starts the clients on an ensemble, and calls use while they run. The libraries are used
-// as they come: none gathers requests as [stream] does.
+// withClients starts the clients on an ensemble and calls use while they run. The client libraries are used
+// unmodified, so they do not batch requests as [stream] does.
 func withClients(ctx context.Context, o *options, e *ensemble, use func([]client) error) error {
 	// Single requests go to the first server, which must have the same role in both engines.
 	_, follower, err := e.roles()
@@ -65,7 +66,8 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 	})
 }
 
-// everyday returns the turn of a client that measures the everydayRows.
+// everyday returns a function that runs measure once, records its values under everydayRows and costRows, and
+// deletes the test znodes.
 func (s *stand) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *figures) error {
 	return func(ctx context.Context, f *figures) error {
 		values, err := measure(ctx)
@@ -91,7 +93,7 @@ func (s *stand) everydayForeign(p *program) func(context.Context) ([]float64, er
 	}
 }
 
-// everydayGo does what everyday.py and Everyday.java do.
+// everydayGo is the go-zookeeper equivalent of everyday.py and Everyday.java.
 func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 	var clients []*zk.Conn
 	for i := range s.consumers {
@@ -118,7 +120,7 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := made - made%len(clients) // so that a znode keeps its client
+	whole := made - made%len(clients) // so that each znode is always accessed by the same client
 	if whole == 0 {
 		return nil, fmt.Errorf("%d znodes were created in %v", made, s.length)
 	}
@@ -142,10 +144,10 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 	return []float64{creates, sets, gets, deletes, one, get, perSet.servers, perSet.client}, err
 }
 
-// cost is processor time in seconds.
+// cost is CPU time in seconds.
 type cost struct{ servers, client float64 }
 
-// keepCosted is keep without a limit. It also returns the cost of one request.
+// saturateWithCost is like saturate without a request limit. It also returns the CPU time per request.
 func (s *stand) keepCosted(ctx context.Context, op func(i int) error) (rate float64, each cost, err error) {
 	before, err := s.costSoFar()
 	if err != nil {
@@ -169,7 +171,7 @@ func (s *stand) costSoFar() (cost, error) {
 	return cost{servers.Seconds(), client.Seconds()}, err
 }
 
-// keep has requests under way until the time is up, or as many are sent as limit says.
+// saturate keeps inFlight calls of op running until the time is up or limit calls have been made.
 func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
 	var next atomic.Int64
 	var over atomic.Bool
@@ -179,7 +181,7 @@ func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent
 	errs := make([]error, inFlight)
 	var wg sync.WaitGroup
 	for w := range inFlight {
-		wg.Go(func() { // ends with the time
+		wg.Go(func() { // exits when the time is up
 			for !over.Load() && ctx.Err() == nil {
 				i := int(next.Add(1) - 1)
 				if i >= limit {
@@ -200,7 +202,7 @@ func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent
 	return sent, rate, firstOf(errs)
 }
 
-// one returns the median seconds of an operation with nothing else under way.
+// medianLatency calls op sequentially and returns its median latency in seconds.
 func (s *stand) one(ctx context.Context, op func(i int) error) (float64, error) {
 	var times []float64
 	for end := time.Now().Add(s.length / 4); time.Now().Before(end); {

@@ -14,8 +14,8 @@ import (
 // kills is how often the leader is killed in a round.
 const kills = 3
 
-// failovers kills the leader again and again, starting it again in between, and
-// returns how long each time the ensemble took no write, in seconds.
+// failovers kills the leader several times, restarting the killed server in between. It returns the length of
+// each write outage in seconds.
 func (e *ensemble) failovers(ctx context.Context) ([]float64, error) {
 	var all []float64
 	for i := range kills {
@@ -64,7 +64,7 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 		}
 		writers++
 		w := &writer{rawSession: rawSession{addr: n.Address}, path: fmt.Sprintf("/bench-failover-%d", n.ID), marks: marks}
-		go func() { // ends with ctx, and is waited for
+		go func() { // exits when ctx is cancelled; the deferred function waits for it
 			w.run(ctx)
 			done <- struct{}{}
 		}()
@@ -108,14 +108,14 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 			if !gone.IsZero() && m.sent.After(gone) {
 				return m.acked.Sub(killed), nil
 			}
-		case <-time.After(time.Millisecond): // looks again whether it is gone
+		case <-time.After(time.Millisecond): // poll for the leader's exit
 		case <-ctx.Done():
 			return 0, fmt.Errorf("no write after the leader was killed: %w", context.Cause(ctx))
 		}
 	}
 }
 
-// exists reports whether a process of this user's has not been reaped.
+// processExists reports whether p has not been reaped yet.
 func exists(p *os.Process) bool {
 	err := p.Signal(syscall.Signal(0))
 	return err == nil || (!errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH))

@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// furtherTests is how many tests on one server a round has, after as many that warm the JVM.
+// furtherTests is the number of measured single-server tests per round. The same number of tests warms up the
+// JVM first.
 const furtherTests = 20
 
 // fixtureRows are the rows of the table, in the order of the results of fixtureRound.
@@ -28,13 +29,14 @@ var fixtureRows = []string{
 	"a further test to its connection string, before any client | a new `TestingServer`",
 }
 
-// measureFixtures compares the extension for JUnit with Curator's test servers, and watches 10,000 tests.
+// measureFixtures compares the JUnit extension with Curator's test servers, and tracks resource use over
+// 10,000 tests.
 func measureFixtures(ctx context.Context, o *options, talk io.Writer) (string, error) {
 	dir, err := os.MkdirTemp("", "bench-fixtures")
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the figures do not depend on it
+	defer func() { _ = os.RemoveAll(dir) }() // best effort
 	zooctl := o.zooctl
 	if zooctl == "" {
 		if zooctl, err = build(ctx, dir, module+"/cmd/zooctl"); err != nil {
@@ -46,7 +48,7 @@ func measureFixtures(ctx context.Context, o *options, talk io.Writer) (string, e
 	if said, err := javac.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(said))
 	}
-	var times [3][5][]float64 // of zooctl, of Curator and of the client alone, by row
+	var times [3][5][]float64 // indexed by fixture (zooctl, Curator, none), row and round
 	for round := range o.rounds {
 		ours, err1 := fixtureRound(ctx, zooctl, classes, "three", "one")
 		alone, err2 := roundWithoutFixture(ctx, classes)
@@ -74,7 +76,8 @@ func measureFixtures(ctx context.Context, o *options, talk io.Writer) (string, e
 	return text + "\n" + growth, err
 }
 
-// roundWithoutFixture runs the same tests on one server that runs already. It has only the rows with a client.
+// roundWithoutFixture runs the same tests on a server that is already running. It returns only the rows that
+// involve a client.
 func roundWithoutFixture(ctx context.Context, classes string) ([]float64, error) {
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
 	if err != nil {
@@ -110,9 +113,10 @@ func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]fl
 	return []float64{toWrite[0], median(toWrite[1:4]), median(toWrite[warm:]), median(whole[warm:]), median(toReady[warm:])}, nil
 }
 
-// measureManyTests runs tests through 'cluster control' on three servers. Each has a rule, and writes a znode.
+// measureManyTests runs tests through 'cluster control' on three servers, and reports peak resource use. Each
+// test adds a fault rule and writes a znode.
 func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
-	mark := "TMPDIR=" + dir // its servers inherit it
+	mark := "TMPDIR=" + dir // inherited by the servers, which identifies them
 	control, err := startProgram(ctx, "env", mark, zooctl, "cluster", "control")
 	if err != nil {
 		return "", err
@@ -166,15 +170,17 @@ func writeFirst(ctx context.Context, connect string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // the scope ends the session too
+	defer func() { _ = conn.Close() }() // closing the scope also expires the session
 	_, err = conn.Create(ctx, "/first", nil, ops.CreateOptions{})
 	return err
 }
 
-// resources are those of 'cluster control', and of the processes that it has started.
+// resources holds peak resource use. Index 0 is 'cluster control', and index 1 is the total of the processes
+// that it started.
 type resources struct{ memory, descriptors [2]int64 }
 
-// raise lifts r to the present use of a process, and of the others with mark in their environment.
+// updatePeak samples all processes that have mark in their environment, and updates the peaks in r. pid
+// identifies 'cluster control'.
 func (r *resources) raise(mark string, pid int) error {
 	var memory, descriptors [2]int64
 	for _, p := range testproc.WithEnvironment(mark) {

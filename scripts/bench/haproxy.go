@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// startHAProxy passes a port on to each server, byte by byte, until ctx ends. It returns the addresses for clients.
+// startHAProxy runs HAProxy as a plain TCP proxy for each server until ctx is cancelled. It returns the
+// addresses for clients.
 func startHAProxy(ctx context.Context, dir string, servers []string) ([]string, error) {
 	addresses, err := freeURLs(len(servers))
 	if err != nil {

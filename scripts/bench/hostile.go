@@ -15,11 +15,11 @@ import (
 // An attack is the behaviour of one bad connection. It is repeated when the server closes the connection.
 type attack struct {
 	what        string
-	connections int // at once
+	connections int // number of concurrent connections
 	run         func(context.Context, *rawSession) error
 }
 
-// bigValue is the size of the value that is asked for again and again, in bytes.
+// bigValue is the size in bytes of the large value that one attack reads repeatedly.
 const bigValue = 500 << 10
 
 // pipelined is how many requests are sent in a row without reading an answer.
@@ -44,7 +44,7 @@ func attacks(seed uint64) []attack {
 	}
 }
 
-// garbage sends random bytes in the place of everything that the protocol has.
+// garbage connects and sends random bytes instead of a handshake.
 func garbage(r *rawSession, seed uint64) error {
 	if err := r.plain(context.Background()); err != nil {
 		return err
@@ -54,14 +54,14 @@ func garbage(r *rawSession, seed uint64) error {
 	for i := range b {
 		b[i] = byte(rnd.Uint32())
 	}
-	if rnd.IntN(2) == 0 { // in a frame that is taken in whole
+	if rnd.IntN(2) == 0 { // use a valid length prefix, so that the server reads the whole frame
 		b[0], b[1], b[2], b[3] = 0, 0, 0xff, 0xfc
 	}
 	_, err := r.nc.Write(b)
 	return err
 }
 
-// halfFrame opens a session and begins a request that never ends.
+// halfFrame opens a session, sends half of a request and then stalls.
 func halfFrame(ctx context.Context, r *rawSession) error {
 	if err := r.connect(ctx); err != nil {
 		return err
@@ -74,7 +74,7 @@ func halfFrame(ctx context.Context, r *rawSession) error {
 	return nil
 }
 
-// giant opens a session and announces more than any server takes.
+// oversizedFrame opens a session and sends a length prefix larger than any server accepts.
 func giant(ctx context.Context, r *rawSession) error {
 	if err := r.connect(ctx); err != nil {
 		return err
@@ -82,7 +82,7 @@ func giant(ctx context.Context, r *rawSession) error {
 	if _, err := r.nc.Write([]byte{0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 1}); err != nil {
 		return err
 	}
-	_, err := wire.ReadFrame(r.nc, wire.DefaultMaxFrame, nil) // until the server ends it
+	_, err := wire.ReadFrame(r.nc, wire.DefaultMaxFrame, nil) // blocks until the server closes the connection
 	return err
 }
 
@@ -144,7 +144,7 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *figure
 	defer wg.Wait()
 	defer stop()
 	for i := range a.connections {
-		wg.Go(func() { // ends with the context
+		wg.Go(func() { // exits when the attack is stopped
 			for bad.Err() == nil {
 				r := &rawSession{addr: e.Servers[i%len(e.Servers)]}
 				_ = a.run(bad, r) // failure is expected
@@ -181,7 +181,7 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *figure
 	return nil
 }
 
-// hostileTable renders what attacks cost, in Markdown.
+// hostileTable renders the latency and memory use under each attack as Markdown.
 func (r *results) hostileTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// measureIdle takes the processor time of servers with which clients do nothing but keep a session each.
+// measureIdle measures the CPU time of servers that each have one idle session.
 func measureIdle(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	c := newCrowd(e.Servers, "")
 	defer c.leave()

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// measureJobs counts whole commands that run 'true' under one lock, beside etcdctl.
+// measureJobs compares the throughput of 'zooctl lock run' and 'etcdctl lock' when they run 'true' under one
+// lock.
 func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
 	etcd, err := startEtcds(ctx, b.dir, size)
 	if err != nil {
@@ -41,11 +42,11 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (s
 	return rates + "\n" + weights, err
 }
 
-// compareJobs compares each rival with the last one.
+// compareJobs compares the throughput of each command with that of the last command.
 func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, rivals []command) (string, error) {
 	order := slices.Clone(rivals)
 	var r results
-	for round := range o.rounds + 1 { // the first one warms up
+	for round := range o.rounds + 1 { // round 0 is a warm-up
 		for _, c := range order {
 			f := &figures{title: c.title}
 			for _, scripts := range []int{1, 20} {
@@ -70,7 +71,8 @@ func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, 
 	return text, nil
 }
 
-// rate returns how often the command ends in a second if several scripts repeat it.
+// rate returns the completed runs per second when the given number of concurrent scripts run the command in a
+// loop.
 func (c *command) rate(ctx context.Context, env []string, scripts int, length time.Duration) (float64, error) {
 	errs := make([]error, scripts)
 	var runs atomic.Int64

@@ -22,16 +22,16 @@ import (
 )
 
 const (
-	// keyChildren is the number of znodes that a path is completed from.
+	// keyChildren is the number of candidate znodes for path completion.
 	keyChildren = 100000
-	// keyLine is typed again and again. It has a part in each colour.
+	// keyLine is the command line that is typed repeatedly. It uses every syntax highlighting colour.
 	keyLine = `ls -l '/a b' && get /keys/node-054321`
 	// keyTimeout bounds the wait for one key.
 	keyTimeout = 10 * time.Second
 )
 
-// measureKeys takes the time from a key to its echo in the shell, beside many suggestions, and
-// while all servers are paused.
+// measureKeys measures the shell's latency from keystroke to echo, first with many completion candidates and
+// then with all servers paused.
 func measureKeys(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
 	if err := createMany(b.conn, "/keys", keyChildren); err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func measureKeys(ctx context.Context, o *options, talk io.Writer, b *testbed) ([
 	return []command{many, paused}, errors.Join(err, e.down())
 }
 
-// createMany makes n znodes below a new one.
+// createMany creates the znode dir with n children.
 func createMany(c *zk.Conn, dir string, n int) error {
 	if err := create(c, dir, nil); err != nil {
 		return err
@@ -72,11 +72,11 @@ func createMany(c *zk.Conn, dir string, n int) error {
 	return nil
 }
 
-// typeKeys types lines in a shell on some servers, after before was called, as fast as people do, and
-// returns the seconds that each key took.
+// typeKeys starts a shell, calls before, and then types at human speed. It returns the latency of each
+// keystroke in seconds.
 func typeKeys(ctx context.Context, o *options, b *testbed, servers string, before func() error) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // ends the shell
+	defer cancel() // kills the shell
 	cmd := exec.CommandContext(ctx, b.zooctl, "-z", servers, "shell")
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Join(b.dir, "home"), "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm", "NO_COLOR=")
 	master, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 24, Cols: 80})
@@ -120,7 +120,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 type typist struct {
 	master *os.File
 	output chan []byte
-	seen   []byte // since the last keys
+	seen   []byte // output since the last call to press
 }
 
 func (t *typist) read() {
@@ -137,7 +137,7 @@ func (t *typist) read() {
 
 var colours = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 
-// press types keys and returns the time until a text was shown after them, in any colours.
+// press types keys and returns the time until text appears in the output, ignoring colours.
 func (t *typist) press(keys, text string) (time.Duration, error) {
 	for len(t.output) > 0 {
 		<-t.output
@@ -162,5 +162,5 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 	return time.Since(began), nil
 }
 
-// keyHeading heads the times of keys.
+// keyHeading is the heading of the keystroke latency table.
 const keyHeading = "From a key in the shell to the coloured line, %d keys each:\n\n| shell with"

@@ -12,8 +12,8 @@ import (
 
 const (
 	latencyRounds      = 1
-	latencyWarm        = 8  // turns of each client that are not counted: Java compiles what it has run for a while
-	latencyTurns       = 20 // turns that are counted
+	latencyWarm        = 8  // unmeasured runs per client, to warm up the JIT compiler
+	latencyTurns       = 20 // measured runs per client
 	latencyTurn        = time.Second
 	latencyConnections = 10 // the default of 'zooctl bench'
 )
@@ -24,8 +24,8 @@ const (
 	benchJava = "Java "
 )
 
-// measureLatency has 'zooctl bench' and a Java client put half of the rate that both reach on the servers, in
-// short turns, with the same mix of requests: what bench reports must be what programs see.
+// measureLatency checks that 'zooctl bench' reports the latency that applications see. It alternates short
+// runs of 'zooctl bench' and a Java client, with the same request mix, at half the rate that both can reach.
 func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	return beside(ctx, o, e, "scripts/bench/latency/Latency.java", func(s stand) error {
 		plan := load.Plan{
@@ -71,7 +71,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) er
 	})
 }
 
-// bench does what 'zooctl bench' does, and returns the figures of all requests.
+// bench generates the same load as 'zooctl bench' and returns the combined metrics of all requests.
 func (s *stand) bench(ctx context.Context, plan load.Plan) (load.Requests, error) {
 	dialed := 0
 	result, err := load.Run(ctx, func(ctx context.Context) (*ops.Conn, error) { dialed++; return s.dial(ctx, dialed) }, "/", plan)
@@ -85,7 +85,7 @@ func (s *stand) bench(ctx context.Context, plan load.Plan) (load.Requests, error
 	return all, err
 }
 
-// turn has the client plan requests at a rate for a while.
+// runAtRate has the client send requests at the given rate for one run, and returns its metrics.
 func (p *program) turn(rate float64) (r load.Requests, err error) {
 	err = p.ask(rate, &r.P50, &r.P99, &r.Rate)
 	r.P50, r.P99 = 1000*r.P50, 1000*r.P99

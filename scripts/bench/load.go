@@ -13,18 +13,19 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The shape of the load.
+// Load parameters.
 const (
 	connections = 6   // spread over the servers
 	inFlight    = 256 // operations at once, spread over the connections
 	valueSize   = 100 // bytes of each value
-	hotNodes    = 16  // znodes of each worker that set and get go to
+	hotNodes    = 16  // znodes per worker that are used for set and get
 )
 
-// sessionTimeout is what the clients ask for: a busy machine must not cost a session.
+// sessionTimeout is the session timeout that clients request. It is long so that sessions survive on a busy
+// machine.
 const sessionTimeout = 30 * time.Second
 
-// operation is what a load consists of.
+// operation is the request type of a load.
 type operation string
 
 const (
@@ -34,10 +35,10 @@ const (
 	opDelete operation = "delete"
 )
 
-// shape is how wide a load is.
+// loadShape is the concurrency of a load.
 type shape struct{ connections, workers int }
 
-// generator puts load on an ensemble and counts what was acknowledged.
+// generator puts load on an ensemble and counts acknowledged requests.
 type generator struct {
 	streams []*stream
 	workers []*worker
@@ -45,7 +46,7 @@ type generator struct {
 	value   []byte
 }
 
-// worker does one operation after another. It owns a znode, and those below it.
+// worker performs operations sequentially within its own subtree.
 type worker struct {
 	dir  string
 	hots int // the number of znodes for set and get
@@ -53,7 +54,7 @@ type worker struct {
 	gone int // the number of those that were deleted again, oldest first
 
 	turn int   // how many operations it has begun in this run
-	task *task // the last
+	task *task // most recent request
 	xid  int32
 	sent time.Time
 }
@@ -61,8 +62,7 @@ type worker struct {
 func (w *worker) hot(i int) string  { return fmt.Sprintf("%s/hot-%d", w.dir, i) }
 func (w *worker) node(i int) string { return fmt.Sprintf("%s/%d", w.dir, i) }
 
-// newGenerator connects to the servers, each connection to one of them in turn, and
-// makes the znodes that the workers own.
+// newGenerator opens connections to the servers round-robin, and creates each worker's subtree.
 func newGenerator(ctx context.Context, servers []string, sh shape) (_ *generator, err error) {
 	g := &generator{root: fmt.Sprintf("/bench-%d", time.Now().UnixNano()), value: slices.Repeat([]byte("v"), valueSize)}
 	defer func() {
@@ -138,7 +138,7 @@ func (g *generator) next(w *worker, op operation) *task {
 // timings holds the times of a load.
 type timings struct {
 	elapsed time.Duration
-	times   []time.Duration // of each operation, sorted
+	times   []time.Duration // latency of each operation, sorted
 }
 
 func (t *timings) rate() float64      { return float64(len(t.times)) / t.elapsed.Seconds() }
@@ -167,8 +167,7 @@ func (g *generator) run(ctx context.Context, op operation, length time.Duration)
 	return t, err
 }
 
-// clear deletes all that the generator made, so that what is measured next does not
-// depend on how much was created before.
+// clear deletes the generator's znodes, so that they do not affect later measurements.
 func (g *generator) clear(ctx context.Context) error {
 	_, err := g.each(ctx, func(w *worker) *task {
 		switch dir := w.dir; {
@@ -189,8 +188,7 @@ func (g *generator) clear(ctx context.Context) error {
 	return g.streams[0].one(deletion(g.root))
 }
 
-// each makes all workers run the tasks from next until there are none. It returns the times, the errors, or
-// the cause of ctx.
+// runWorkers has all workers run tasks from next until it returns nil, a task fails or ctx is cancelled.
 func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timings, error) {
 	var ncs []net.Conn
 	for _, s := range g.streams {
@@ -198,7 +196,7 @@ func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timing
 	}
 	stop := context.AfterFunc(ctx, func() {
 		for _, nc := range ncs {
-			_ = nc.Close() // ends every wait
+			_ = nc.Close() // unblocks pending reads and writes
 		}
 	})
 	defer stop()
@@ -234,7 +232,7 @@ func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timing
 	return t, nil
 }
 
-// firstOf returns the first error, and says how many there are more.
+// firstError returns the first non-nil error, annotated with the number of other errors.
 func firstOf(errs []error) error {
 	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 	if len(errs) < 2 {

@@ -22,8 +22,7 @@ const (
 	settleTime   = time.Second // the time for a command to queue for the lock, or to exit
 )
 
-// lockColumns are what is measured of a lock. Libraries have no command,
-// and are not killed.
+// lockColumns lists the lock metrics. The last applies only to commands, because libraries are not killed.
 var lockColumns = []struct {
 	title string
 	unit  unit
@@ -34,7 +33,8 @@ var lockColumns = []struct {
 	{"holder killed (SIGKILL) → next holder's command runs", seconds},
 }
 
-// lockRival is a lock implementation. It is compared with another one of its kind.
+// lockImpl is a lock implementation. Its baseline is the title of the implementation that it is compared
+// with.
 type lockRival struct {
 	title, to string
 	measure   func(s *stand, ctx context.Context) ([]float64, error) // in the order of lockColumns
@@ -63,7 +63,7 @@ func lockRivals() []lockRival {
 func measureLocks(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	return beside(ctx, o, e, "scripts/bench/locks/Locks.java", func(on stand) error {
 		order := lockRivals()
-		for _, r := range slices.Backward(lockRivals()) { // so that none gains from its place in the order
+		for _, r := range slices.Backward(lockRivals()) { // repeat in reverse to cancel out ordering bias
 			order = append(order, r)
 		}
 		for i, r := range order {
@@ -91,8 +91,8 @@ func (s *stand) lockForeign(ctx context.Context, program, script string, flags .
 func (s *stand) lockOurs(ctx context.Context) ([]float64, error) {
 	var waits []float64
 	for _, clients := range []int{1, 2, s.consumers} {
-		var times []float64    // from a free and requested lock to its acquisition; the holder appends
-		var freed atomic.Int64 // after start; it hands times over, too
+		var times []float64    // time to acquire once the lock is both free and requested; appended by the lock holder
+		var freed atomic.Int64 // time of the last release since start; also synchronizes access to times
 		start := time.Now()
 		s.consumers = clients
 		n, took, err := s.together(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
@@ -140,12 +140,11 @@ func (s *stand) lockEtcd(ctx context.Context) ([]float64, error) {
 	return s.lockCommands(ctx, etcdctl(url, "lock", s.path, "--")...)
 }
 
-// lockCommands measures a command that has a lock while it runs another one, which is appended
-// to argv.
+// lockCommands measures a program that runs a command under a lock. The command is appended to argv.
 func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, error) {
 	argv = argv[:len(argv):len(argv)]
 	short := command{argv: append(argv, "true"), exact: true}
-	n, took, err := s.together(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each has a session of its own
+	n, took, err := s.together(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
 		return func(ctx context.Context) error {
 			_, err := short.run(ctx, "", nil)
 			return err
@@ -181,7 +180,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 			}
 			times[i+1] = append(times[i+1], time.Since(began).Seconds())
 		}
-		_ = kill(all[1].child) // etcdctl's runs on
+		_ = kill(all[1].child) // etcdctl leaves its command running
 		if err := errors.Join(kill(all[2].child), pause(ctx, settleTime)); err != nil {
 			return nil, err
 		}
@@ -189,16 +188,16 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 	return []float64{median(times[0]), median(times[1]), float64(n) / took.Seconds(), median(times[2])}, nil
 }
 
-// holder is a process that has a lock or waits for it, and the command that it runs then.
+// holder is a process that holds or waits for a lock, and the child that it runs under the lock.
 type holder struct {
 	pid, child int
 	out        *bufio.Reader
 	stop       context.CancelFunc
 }
 
-// hold starts a holder. Its command ends by itself after a minute, whatever becomes of others.
+// hold starts a holder. Its child exits after a minute even if it is orphaned.
 func hold(ctx context.Context, argv []string) (*holder, error) {
-	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // if it fails it prints nothing
+	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // a holder that fails prints nothing, so reads need a timeout
 	out, err := startTethered(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)
 	h := &holder{out: bufio.NewReader(out), stop: stop}
 	if err == nil {
@@ -210,7 +209,7 @@ func hold(ctx context.Context, argv []string) (*holder, error) {
 	return h, err
 }
 
-// runs returns when the command runs.
+// waitForChild blocks until the holder has started its child, and records the child's PID.
 func (h *holder) runs() error {
 	_, err := fmt.Fscanln(h.out, &h.child)
 	return err
@@ -224,7 +223,7 @@ func kill(pid int) error {
 	return p.Kill()
 }
 
-// lockTable renders what was measured of locks: a line for each rival.
+// lockTable renders the lock results, with one row per implementation.
 func (r *results) lockTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""

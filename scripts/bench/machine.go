@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// machine says what the figures were measured on.
+// machine describes the hardware, platform and Go version.
 func machine() string {
 	facts := []string{fmt.Sprintf("%d CPUs", runtime.NumCPU())}
 	if model := cpuModel(); model != "" {
@@ -22,7 +22,7 @@ func machine() string {
 	return strings.Join(append(facts, runtime.GOOS+"/"+runtime.GOARCH, runtime.Version()), "; ")
 }
 
-// machineLine says what the engines were compared with and on.
+// machineLine describes the machine, the Apache and Java versions, and the rounds.
 func machineLine(o *options, r *results) string {
 	facts := []string{machine()}
 	if t := r.titles[apache]; t != "" {
@@ -35,7 +35,7 @@ func machineLine(o *options, r *results) string {
 	return strings.Join(append(facts, rounds), "; ") + "."
 }
 
-// cpuModel returns what the processors call themselves, or "".
+// cpuModel returns the CPU model name, or "" if it is unknown.
 func cpuModel() string {
 	text, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
 	for line := range strings.Lines(string(text)) {
@@ -46,8 +46,8 @@ func cpuModel() string {
 	return ""
 }
 
-// fileSystem returns the type of the file system that dir is on, or "". It matters:
-// on one that is in memory an fsync costs nothing.
+// fileSystem returns the type of the file system that contains dir, or "". It is reported because fsync is
+// free on an in-memory file system.
 func fileSystem(dir string) string {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err != nil {
@@ -80,7 +80,7 @@ func javaVersion(ctx context.Context) (string, error) {
 			java = named
 		}
 	}
-	out, err := exec.CommandContext(ctx, java, "-version").CombinedOutput() // it goes to standard error
+	out, err := exec.CommandContext(ctx, java, "-version").CombinedOutput() // java prints its version to stderr
 	if err != nil {
 		return "", fmt.Errorf("java -version: %w", err)
 	}

@@ -1,21 +1,20 @@
-// Command bench measures the embedded ensemble beside Apache ZooKeeper, in one run,
-// and prints tables, or writes them into a page.
+// Command bench benchmarks the embedded ensemble against Apache ZooKeeper in a single run. It prints Markdown
+// tables or writes them into a documentation page.
 //
-// What it promises:
+// Method:
 //
-//   - Both engines get the same: three server processes on loopback, started by
-//     localcluster, with their data in the temporary directory of this machine and
-//     fsync on; the same clients, six connections spread over the servers, 100-byte values.
-//     While one engine is measured the other is idle or not running.
-//   - Before their speed is compared, the servers are warmed until a request has a flat cost.
-//   - Rounds alternate between the engines. A ratio is the median of the ratios of the
-//     rounds, with the least and the greatest in parentheses.
-//   - Any operation that fails ends the run: a figure is never one of errors.
-//   - A section of the page is replaced whole or not at all, after its last measurement.
-//   - The ensembles are temporary. They end with this process, however it ends.
+//   - Both engines have the same setup: three server processes on loopback, started by localcluster, with
+//     data in the temporary directory and fsync enabled. They get the same clients, six connections spread
+//     over the servers, and 100-byte values. While one engine is measured, the other is idle or stopped.
+//   - Before speed is compared, the servers are warmed up until their CPU time per request stops falling.
+//   - Rounds alternate between the engines. A reported ratio is the median of the per-round ratios, with the
+//     minimum and maximum in parentheses.
+//   - Any failed operation aborts the run, so results never include errors.
+//   - Each section of the page is replaced atomically after its last measurement.
+//   - The ensembles are temporary and never outlive this process.
 //
-// The embedded servers are child processes of this program. It asserts nothing. Absolute figures depend on the
-// machine, which also runs the load generator; the ratios count.
+// The embedded servers are child processes of this program. There are no pass or fail thresholds. Absolute
+// numbers depend on the machine, which also runs the load generator, so only the ratios are meaningful.
 package main
 
 import (
@@ -34,22 +33,22 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// minRounds is the least number of rounds for published figures.
+// minRounds is the minimum number of rounds for published results.
 const minRounds = 5
 
 // options are the parsed flags.
 type options struct {
 	readme   string        // file to write the table into; "" is standard output
 	rounds   int           // how often each engine is measured
-	engines  []string      // in the order of a round; the ratio is the first to the second
-	dist     string        // folder of Apache ZooKeeper; "" looks for one
+	engines  []string      // in measurement order; ratios are first / second
+	dist     string        // Apache ZooKeeper directory; "" means detect it
 	zooctl   string        // the program whose commands are measured; "" builds it
 	only     []string      // parts to measure; nil is all
 	duration time.Duration // how long each operation is measured in a round
 	cold     bool          // skip the warm-up of the servers
 	runs     int           // how often each command is run
 	seed     uint64        // the seed for the bytes that bad clients send
-	idle     time.Duration // how long servers are left alone for their processor time at rest
+	idle     time.Duration // how long to measure the CPU time of idle servers
 }
 
 // The parts of a run, which -only selects. Those in the second group run only if they are named.
@@ -160,10 +159,10 @@ func (o *options) wants(part string) bool {
 // wantsAny reports whether one of several parts is to be measured.
 func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(parts, o.wants) }
 
-// bench measures, and prints or writes what it found. Progress goes to talk.
+// bench runs the selected measurements, and prints the results or writes them to the -readme file.
 func bench(ctx context.Context, o options, out, talk io.Writer) error {
 	wanted := slices.DeleteFunc(sections(), func(s section) bool { return !o.wantsAny(s.parts...) })
-	if o.readme != "" { // what cannot be written need not be measured
+	if o.readme != "" { // fail before measuring if the results cannot be written
 		for _, s := range wanted {
 			if err := canReplace(o.readme, s.name()); err != nil {
 				return err
@@ -200,7 +199,7 @@ func measureAll(ctx context.Context, o *options, res *results, talk io.Writer, m
 	return nil
 }
 
-// causeOf returns the cause of ctx if that has ended, or else err.
+// causeOf returns the cause of ctx if it is cancelled, and err otherwise.
 func causeOf(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)

@@ -26,7 +26,7 @@ const size = 3
 // engine, which gets more load.
 const idleTime = 5 * time.Second
 
-// pause waits for a fixed time of a measurement.
+// pause sleeps for d, or until ctx is cancelled.
 func pause(ctx context.Context, d time.Duration) error {
 	if !await.Pause(ctx, d) {
 		return context.Cause(ctx)
@@ -44,7 +44,7 @@ type ensemble struct {
 	localcluster.Status
 }
 
-// start brings up an ensemble for this process alone.
+// start starts a temporary ensemble that is private to this process.
 func start(ctx context.Context, engine, dist string) (*ensemble, error) {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
@@ -59,7 +59,7 @@ func start(ctx context.Context, engine, dist string) (*ensemble, error) {
 	return &ensemble{engine, c, st}, nil
 }
 
-// down ends the ensemble, whatever has become of the context of the run.
+// down shuts the ensemble down, even if the run was cancelled.
 func (e *ensemble) down() error {
 	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
@@ -83,16 +83,16 @@ func (e *ensemble) logTails() string {
 	return b.String()
 }
 
-// title names the engine as the head of a column.
+// title returns the column heading for the engine.
 func (e *ensemble) title() string {
 	if e.engine == embedded {
 		return embedded
 	}
-	version, _, _ := strings.Cut(e.Nodes[0].Version, "-") // what follows names the build
+	version, _, _ := strings.Cut(e.Nodes[0].Version, "-") // drop the build ID
 	return "Apache ZooKeeper " + version
 }
 
-// roles returns the server that leads, and one that follows.
+// roles returns the leader and one follower.
 func (e *ensemble) roles() (leader, follower localcluster.NodeStatus, err error) {
 	for _, n := range e.Nodes {
 		switch n.State {
@@ -108,10 +108,10 @@ func (e *ensemble) roles() (leader, follower localcluster.NodeStatus, err error)
 	return leader, follower, nil
 }
 
-// part measures something on an ensemble that it has to itself.
+// part is a benchmark that needs a dedicated ensemble.
 type part func(ctx context.Context, o *options, e *ensemble, f *figures) error
 
-// of starts an ensemble and takes its figures for a part of a round.
+// runOn starts an ensemble with the given engine, runs the benchmark once and returns its samples.
 func (measure part) of(ctx context.Context, o *options, engine string) (_ *figures, err error) {
 	e, err := start(ctx, engine, o.dist)
 	if err != nil {

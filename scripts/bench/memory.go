@@ -24,7 +24,7 @@ func (e *ensemble) memory(f *figures, row string) error {
 	return nil
 }
 
-// footprint returns that memory in bytes.
+// footprint returns the total PSS in bytes, as described for [ensemble.memory].
 func (e *ensemble) footprint() (int64, error) {
 	supervisor, err := parentOf(e.Nodes[0].PID)
 	if err != nil {
@@ -64,7 +64,7 @@ func (e *ensemble) footprint() (int64, error) {
 	return total, nil
 }
 
-// cpuTime returns the processor time that the servers have used.
+// cpuTime returns the total CPU time that the servers have used.
 func (e *ensemble) cpuTime() (time.Duration, error) {
 	total := time.Duration(0)
 	for _, n := range e.Nodes {
@@ -77,14 +77,14 @@ func (e *ensemble) cpuTime() (time.Duration, error) {
 	return total, nil
 }
 
-// workedBy returns the processor time that a process has used.
+// processCPUTime returns the CPU time that a process has used.
 func workedBy(pid int) (time.Duration, error) {
 	fields, err := statOf(pid)
 	if err != nil {
 		return 0, err
 	}
 	total := time.Duration(0)
-	for _, f := range fields[11:13] { // in user mode, and in the kernel
+	for _, f := range fields[11:13] { // utime and stime
 		ticks, err := strconv.ParseInt(f, 10, 64)
 		if err != nil {
 			return 0, err
@@ -109,15 +109,15 @@ func statOf(pid int) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("process %d: %w", pid, err)
 	}
-	fields := strings.Fields(string(b[bytes.LastIndexByte(b, ')')+1:])) // a name may hold anything
+	fields := strings.Fields(string(b[bytes.LastIndexByte(b, ')')+1:])) // the process name may contain spaces and parentheses
 	if len(fields) < 20 {
 		return nil, fmt.Errorf("process %d: /proc says %q", pid, b)
 	}
 	return fields, nil
 }
 
-// sumPSS adds up the lines "Pss: N kB" of a file smaps or smaps_rollup, in bytes; of
-// the mappings of file only, if one is named. A text without any is an error.
+// sumPSS sums the "Pss: N kB" lines of a smaps or smaps_rollup file and returns bytes. If file is not empty,
+// only its mappings count. It fails if no line matches.
 func sumPSS(smaps []byte, file string) (int64, error) {
 	total := int64(0)
 	found := false
@@ -128,7 +128,7 @@ func sumPSS(smaps []byte, file string) (int64, error) {
 		if len(fields) == 0 {
 			continue
 		}
-		if !strings.HasSuffix(fields[0], ":") { // the head of a mapping
+		if !strings.HasSuffix(fields[0], ":") { // header line of a mapping
 			if file != "" {
 				counts = strings.HasSuffix(sc.Text(), " "+file)
 			}

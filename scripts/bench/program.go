@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// program is a client in another language. It measures once for each line of its input, and answers
-// with a line of numbers. It ends with its input.
+// program is a client process written in another language. For each input line it runs one measurement and
+// prints a line of numbers. It exits when stdin is closed.
 type program struct {
 	cmd    *exec.Cmd
 	in     io.WriteCloser
@@ -46,4 +46,4 @@ func (p *program) ask(line any, numbers ...any) error {
 	return nil
 }
 
-func (p *program) stop() { _ = errors.Join(p.in.Close(), p.cmd.Wait()) } // its results were read
+func (p *program) stop() { _ = errors.Join(p.in.Close(), p.cmd.Wait()) } // the results have already been read

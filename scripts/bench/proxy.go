@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// distinctPaths is how many paths the summary has to fold.
+// distinctPaths is the number of distinct paths that the summary must aggregate.
 const distinctPaths = 10_000_000
 
 // runningProxy is 'zooctl proxy --summary'.
@@ -44,17 +44,17 @@ func startProxy(ctx context.Context, b *testbed, servers string) (*runningProxy,
 	return p, nil
 }
 
-func (p *runningProxy) kill() { _ = errors.Join(p.cmd.Process.Kill(), p.cmd.Wait()) } // its results were read
+func (p *runningProxy) kill() { _ = errors.Join(p.cmd.Process.Kill(), p.cmd.Wait()) } // the results have already been read
 
-// The ways from a client to the servers.
+// Titles of the routes from a client to the servers.
 const (
 	throughProxy   = "through `proxy --summary`"
 	throughHAProxy = "through HAProxy"
 	direct         = "direct"
 )
 
-// measureProxy compares the throughput of Apache ZooKeeper through the proxy with its own. HAProxy, which decodes
-// nothing, shows what any further hop costs.
+// measureProxy compares the throughput of Apache ZooKeeper with and without the proxy. HAProxy, which decodes
+// nothing, shows the cost of any extra hop.
 func measureProxy(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
 	var r results
 	compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
@@ -94,7 +94,8 @@ type way struct {
 	servers []string
 }
 
-// loadInTurn measures one operation on all ways before the next, so that a ratio compares neighbours in time.
+// loadInTurn measures each operation on all routes before the next operation, so that ratios compare runs
+// that are close in time.
 func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *results) error {
 	var generators []*generator
 	for _, w := range ways {
@@ -124,7 +125,7 @@ func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *result
 	return nil
 }
 
-// measureSummary reads distinct paths through the proxy, and takes its peak memory.
+// measureSummary reads many distinct paths through the proxy and measures the proxy's peak memory.
 func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (string, error) {
 	p, err := startProxy(ctx, b, b.servers)
 	if err != nil {
@@ -132,7 +133,7 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 	}
 	defer p.kill()
 	peak := make(chan int64, 1)
-	go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // ends with the proxy
+	go func() { peak <- peakMemory(p.cmd.Process.Pid) }() // returns when the proxy exits
 	began := time.Now()
 	if err := readDistinctPaths(ctx, p.Listen[0]); err != nil {
 		return "", err
@@ -160,8 +161,9 @@ func measureSummary(ctx context.Context, o *options, _ io.Writer, b *testbed) (s
 		machine(), thousands(distinctPaths), perSecond.format(rate), len(summary.Rows), memoryUse.format(float64(<-peak))), nil
 }
 
-// nthPath is distinct for each n. Half of the paths have numbers, as those of real programs do. The others have only
-// names of few siblings, so that nothing but the limit on memory folds them.
+// nthPath returns a distinct path for each n. Half of the paths contain numbers, like those of real
+// applications. The rest have no digits and few siblings, so the summary merges them only when it reaches its
+// memory limit.
 func nthPath(n int) string {
 	if n%2 == 0 {
 		return fmt.Sprintf("/tables/t%d/log/log-%010d", n%1000, n)

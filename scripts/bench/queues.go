@@ -22,22 +22,23 @@ const queueItems = 4000
 
 var consumers = []int{1, 4, 16, 64}
 
-// rival is a way to take items from a queue.
+// queueImpl is a queue consumer implementation to measure.
 type rival struct {
 	title  string
 	layout queue.Layout
 	pops   func(s *stand, ctx context.Context) (int, time.Duration, error)
 }
 
-// stand is what a rival gets: a full queue, or a free lock.
+// trial is the environment in which one implementation is measured: an ensemble, a znode path and the load
+// parameters.
 type stand struct {
 	*ensemble
 	options   *options
 	path      string
 	consumers int
 	length    time.Duration
-	dir       string // for its files
-	classes   string // where Java's program is
+	dir       string // scratch directory
+	classes   string // Java classpath
 }
 
 const (
@@ -61,7 +62,7 @@ func rivals() []rival {
 	}
 }
 
-// measureQueues lets every rival empty queues, with more and more consumers.
+// measureQueues has each implementation drain a queue, with increasing numbers of consumers.
 func measureQueues(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	return beside(ctx, o, e, "scripts/bench/queues/Queues.java", func(on stand) error {
 		for _, n := range consumers {
@@ -85,7 +86,8 @@ func measureQueues(ctx context.Context, o *options, e *ensemble, f *figures) err
 	})
 }
 
-// beside calls measure with a program that uses Curator, or the client that it comes with.
+// withJavaClient compiles the Java source against Curator and ZooKeeper's client, and calls measure with a
+// trial whose classpath contains the result.
 func beside(ctx context.Context, o *options, e *ensemble, source string, measure func(stand) error) (err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
@@ -108,7 +110,7 @@ func (s *stand) fill(ctx context.Context, l queue.Layout) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = c.Close() }() // nothing depends on it
+	defer func() { _ = c.Close() }() // best effort
 	q, err := queue.Open(c, queue.Place{Path: s.path, Layout: l})
 	if err != nil {
 		return err
@@ -125,13 +127,14 @@ func (s *stand) clear(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = c.Close() }() // nothing depends on it
+	defer func() { _ = c.Close() }() // best effort
 	_, err = c.Remove(ctx, s.path, ops.RemoveOptions{Recursive: true})
 	return err
 }
 
-// together runs f once for each consumer, each with a session of its own, until the time is up
-// or the queue is empty. f takes one item.
+// runConsumers opens a session for each consumer and passes it to begin. The consumers then call their f
+// concurrently in a loop, until the time is up or the queue is empty. It returns the number of successful
+// calls and the elapsed time.
 func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
 	for i := range s.consumers {
@@ -139,7 +142,7 @@ func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(cont
 		if err != nil {
 			return 0, 0, err
 		}
-		defer func() { _ = c.Close() }() // nothing depends on it
+		defer func() { _ = c.Close() }() // best effort
 		f, err := begin(c)
 		if err != nil {
 			return 0, 0, err
@@ -152,7 +155,7 @@ func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(cont
 	var wg sync.WaitGroup
 	began := time.Now()
 	for i, take := range takers {
-		wg.Go(func() { // ends with the time
+		wg.Go(func() { // exits when the time is up
 			for time.Since(began) < s.length {
 				if errs[i] = take(ctx); errs[i] != nil {
 					break
@@ -212,7 +215,7 @@ func (s *stand) racing(ctx context.Context) (int, time.Duration, error) {
 	})
 }
 
-// run runs a client in another language, which prints how many items it has taken, and the
+// run runs a client written in another language, which prints the number of items consumed and the elapsed
 // seconds.
 func (s *stand) run(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
 	var seconds float64
@@ -239,8 +242,8 @@ func (s *stand) scan(ctx context.Context, numbers []any, program, script, kind s
 	return nil
 }
 
-// queueTable renders pops per second: a row for each rival, a column for each number of consumers, and the
-// ratio of zooctl to racing for the head.
+// queueTable renders pops per second, with one row per implementation and one column per consumer count. The
+// last row is the ratio of zooctl to ZooKeeper's standard recipe.
 func (r *results) queueTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""

@@ -10,11 +10,10 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
-// rawSession is a session that speaks the protocol itself: it sends what it is told to, and
-// does nothing else.
+// rawSession is a minimal protocol client. It sends no pings and does not retry or reconnect by itself.
 type rawSession struct {
 	addr          string
-	answerTimeout time.Duration // bounds the wait for one answer; 0 is answerTime
+	answerTimeout time.Duration // timeout for one reply; 0 means defaultReplyTimeout
 
 	nc      *raw.Conn
 	session wire.ConnectResponse
@@ -54,16 +53,16 @@ func (r *rawSession) call(op wire.Op, request wire.Record) (wire.Code, error) {
 
 func (r *rawSession) waits() time.Duration { return cmp.Or(r.answerTimeout, answerTime) }
 
-// closeSession ends the session, and its znode with it, if the connection is there.
+// closeSession closes the session if it is connected, which deletes its ephemeral znodes.
 func (r *rawSession) closeSession() {
 	if r.nc != nil {
-		_, _ = r.call(wire.OpCloseSession, nil) // else it ends with the ensemble
+		_, _ = r.call(wire.OpCloseSession, nil) // on failure, the session disappears with the ensemble
 	}
 }
 
 func (r *rawSession) hangUp() {
 	if r.nc != nil {
-		_ = r.nc.Close() // what matters has been answered
+		_ = r.nc.Close() // no replies are needed any more
 		r.nc = nil
 	}
 }

@@ -11,31 +11,31 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// scaleFactor is the factor between the two sizes at which a cost is looked at.
+// scaleFactor is the ratio between the large and the small size at which latency is measured.
 const scaleFactor = 100
 
-// The sizes at which an ensemble ought to be as fast as at a hundredth of them.
+// The large sizes. Ideally, latency is the same as at 1/scaleFactor of each size.
 const (
 	manyNodes    = 1_000_000
 	manyChildren = 100_000 // of one parent
 	manySessions = 5_000
-	manyWatches  = 10_000 // on one znode: two of each session
+	manyWatches  = 10_000 // on one znode, two per session
 )
 
-// firings is how often the watches on one znode are set off.
+// firings is the number of times that the watches are triggered.
 const firings = 5
 
-// scale measures how an ensemble's costs grow with what it holds.
+// scale measures how latency grows with the number of znodes, sessions and watches.
 type scale struct {
 	e    *ensemble
 	o    *options
 	f    *figures
-	conn *zk.Conn // through the leader
+	conn *zk.Conn // connected to the leader
 	load *loader
-	next int // of the znodes that probes create
+	next int // counter for naming probe znodes
 }
 
-// measureScale takes the figures of an ensemble that grows.
+// measureScale measures latency while the ensemble's state grows.
 func measureScale(ctx context.Context, o *options, e *ensemble, f *figures) error {
 	leader, _, err := e.roles()
 	if err != nil {
@@ -76,8 +76,8 @@ func (s *scale) crowds(ctx context.Context) error {
 	return nil
 }
 
-// fire sets off all watches on one znode a few times, and measures how long each of
-// them took, from the request to the last event.
+// fire triggers all watches on one znode several times. It records the time from the first write to the last
+// event, divided by the number of watches.
 func (s *scale) fire(ctx context.Context, c *crowd, watches int) error {
 	at := label("watches on one znode", watches)
 	var times []float64
@@ -117,7 +117,7 @@ func (s *scale) trees(ctx context.Context) error {
 		{"children of one parent", "/scale/children", manyChildren}, {"znodes", "/scale/nodes", manyNodes},
 	}
 	for _, st := range steps {
-		width := 0 // all below one
+		width := 0 // a single parent
 		if st.what == "znodes" {
 			width = 1000
 		}
@@ -157,8 +157,7 @@ func (s *scale) probe(ctx context.Context, at string) error {
 	})
 }
 
-// median does f again and again, for a while without counting, and adds the median of
-// its times.
+// recordMedian calls f repeatedly and records its median latency, excluding a warm-up period.
 func (s *scale) median(ctx context.Context, row string, f func() error) error {
 	var times []time.Duration
 	began := time.Now()
@@ -184,11 +183,11 @@ func (s *scale) child(parent string) string {
 	return fmt.Sprintf("%s/probe-%d", parent, s.next)
 }
 
-// label ends the name of a row; rows of two sizes are joined by what is before it.
+// label returns a row name suffix. scaleTable pairs rows whose names differ only in count.
 func label(what string, count int) string { return fmt.Sprintf(" | %s | %d", what, count) }
 
-// scaleTable renders costs at two sizes in Markdown: for each engine the one, the other
-// and their ratio, and the ratio of the engines at the larger size.
+// scaleTable renders Markdown with each engine's latency at both sizes and their ratio, followed by the ratio
+// between the engines at the large size.
 func (r *results) scaleTable(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
@@ -212,7 +211,7 @@ func (r *results) scaleTable(engines []string) string {
 			continue
 		}
 		var n float64
-		_, _ = fmt.Sscan(count, &n) // label wrote it
+		_, _ = fmt.Sscan(count, &n) // label formatted it as an integer
 		fmt.Fprintf(&b, "| %s | %s %s |", what, thousands(n), kind)
 		var columns [][]float64
 		for _, e := range engines {
@@ -228,7 +227,7 @@ func (r *results) scaleTable(engines []string) string {
 	return b.String()
 }
 
-// smaller returns the row of a hundredth of count, or "".
+// smallerRow returns the name of the corresponding row for count/100, or "" if there is none.
 func (r *results) smaller(what, kind, count string) string {
 	head, ok := strings.CutSuffix(count, "00")
 	if row := what + " | " + kind + " | " + head; ok && slices.Contains(r.rows, row) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// section is a table of the page of figures, measured and replaced by itself.
+// section is a table on the results page that is measured and replaced as a unit.
 type section struct {
 	parts   []string // any of these selects the section; the first is its name
 	measure measurement
@@ -44,7 +44,7 @@ func sections() []section {
 	}
 }
 
-// wholeSections refuses to replace a table by one that lacks rows.
+// checkWholeSections rejects a -readme run that would measure only part of a table.
 func (o *options) wholeSections() error {
 	if o.readme == "" {
 		return nil
@@ -59,7 +59,8 @@ func (o *options) wholeSections() error {
 	return nil
 }
 
-// compared measures the engines in turn, for at most so many rounds unless that is 0.
+// compareEngines returns a measurement that alternates between the engines. If most is positive, it limits
+// the number of rounds.
 func compared(most int, measure part, table func(*results, []string) string) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
 		var r results
@@ -74,7 +75,7 @@ func compared(most int, measure part, table func(*results, []string) string) mea
 	}
 }
 
-// untimed marks a measurement whose loads run to their end, whatever -duration says.
+// untimed wraps a measurement that runs to completion regardless of -duration.
 func untimed(measure measurement) measurement {
 	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
 		one := *o
@@ -83,8 +84,8 @@ func untimed(measure measurement) measurement {
 	}
 }
 
-// timed measures whole commands on the embedded ensemble. The heading has a %d for the number of times, and ends
-// with the title of the first column.
+// timed returns a measurement that renders the p50 and p99 times of commands on the embedded ensemble.
+// heading must contain a %d for the sample count, and end with the title of the first column.
 func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), heading string) measurement {
 	return onBed(func(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
 		cmds, err := measure(ctx, o, talk, b)

@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// unit says how a figure is written.
+// unit determines how a value is formatted.
 type unit int
 
 const (
 	perSecond unit = iota // operations per second
 	seconds               // a time
 	memoryUse             // in bytes
-	share                 // of one processor
+	share                 // fraction of one CPU core
 )
 
 // figure is one measurement of one engine in one round.
@@ -23,13 +23,13 @@ type figure struct {
 	row   string
 	unit  unit
 	value float64
-	notes []time.Duration // for a rate: the median and the 99th percentile of the times, and the servers' processor time for each
+	notes []time.Duration // for a rate: p50 latency, p99 latency and server CPU time per request
 }
 
-// figures are those of one engine in one round.
+// sampleSet holds the samples of one engine in one round.
 type figures struct {
-	title   string // of the engine, with its version
-	runtime string // what it runs on
+	title   string // engine name and version
+	runtime string // Java version, for Apache
 	all     []figure
 }
 
@@ -37,9 +37,9 @@ func (f *figures) add(row string, u unit, v float64, notes ...time.Duration) {
 	f.all = append(f.all, figure{row, u, v, notes})
 }
 
-// results are the figures of all rounds, by engine.
+// results holds the samples of all rounds, by engine.
 type results struct {
-	rows   []string // in the order in which they first came
+	rows   []string // row names in insertion order
 	titles map[string]string
 	java   string
 	values map[string]map[string][]figure // by engine and row, one for each round
@@ -65,8 +65,8 @@ func (r *results) add(engine string, f *figures) {
 	}
 }
 
-// table renders the results in Markdown: a column for each engine and, of two, the
-// ratio.
+// table renders the results as Markdown, with one column per engine, and a ratio column if there are two
+// engines.
 func (r *results) table(engines []string) string {
 	if len(r.rows) == 0 {
 		return ""
@@ -106,7 +106,7 @@ func valuesOf(fs []figure) []float64 {
 	return all
 }
 
-// cell is the median of the rounds, with the medians of their notes.
+// cell formats the median over all rounds, followed by the medians of the notes.
 func cell(fs []figure) string {
 	if len(fs) == 0 {
 		return "–"
@@ -138,7 +138,7 @@ func ratios(a, b []float64) []float64 {
 	return all
 }
 
-// ratioOf is the median of a[i]/b[i], with the least and the greatest of several.
+// ratioOf formats the median of a[i]/b[i], with the minimum and maximum if there are several pairs.
 func ratioOf(a, b []float64) string {
 	all := ratios(a, b)
 	switch len(all) {
@@ -150,7 +150,7 @@ func ratioOf(a, b []float64) string {
 	return fmt.Sprintf("**%s** (%s–%s)", number(median(all)), number(slices.Min(all)), number(slices.Max(all)))
 }
 
-// median of no values is NaN; of an even number it is between the two in the middle.
+// median returns the median of values, or NaN if there are none.
 func median(values []float64) float64 {
 	s := slices.Sorted(slices.Values(values))
 	switch n := len(s); {
@@ -163,8 +163,7 @@ func median(values []float64) float64 {
 	}
 }
 
-// quantile returns the value below which a part q of the sorted times is, or 0 of
-// none.
+// quantile returns the q-quantile of sorted, or 0 if it is empty.
 func quantile(sorted []time.Duration, q float64) time.Duration {
 	if len(sorted) == 0 {
 		return 0

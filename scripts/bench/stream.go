@@ -25,9 +25,9 @@ type stream struct {
 
 	br      *bufio.Reader
 	workers []*worker
-	waiting []*worker // for answers, in order
+	waiting []*worker // workers awaiting a reply, in request order
 	out     []byte
-	times   []time.Duration // of each operation of this run
+	times   []time.Duration // latency of each operation in this run
 }
 
 func newStream(ctx context.Context, server string) (*stream, error) {
@@ -40,7 +40,7 @@ func newStream(ctx context.Context, server string) (*stream, error) {
 	return s, nil
 }
 
-// one does one task with nothing else under way.
+// runOne executes a task synchronously. No other request may be in flight.
 func (s *stream) one(t *task) error {
 	code, err := s.call(t.op, t.body)
 	if err == nil && code != wire.CodeOK {
@@ -54,7 +54,7 @@ func (s *stream) one(t *task) error {
 
 // run makes the workers run the tasks from next until there are none, or one fails.
 func (s *stream) run(next func(*worker) *task) error {
-	if err := s.nc.SetDeadline(time.Time{}); err != nil { // the context ends the wait
+	if err := s.nc.SetDeadline(time.Time{}); err != nil { // runWorkers closes the connection on cancellation
 		return err
 	}
 	s.times, s.waiting = s.times[:0], s.waiting[:0]
@@ -87,7 +87,7 @@ func (s *stream) run(next func(*worker) *task) error {
 	return failure
 }
 
-// answered reports whether another answer has come.
+// hasBufferedReply reports whether a complete reply can be read without blocking.
 func (s *stream) answered() bool {
 	if s.br.Buffered() < 4 {
 		return false
@@ -96,7 +96,7 @@ func (s *stream) answered() bool {
 	return err == nil && s.br.Buffered() >= 4+int(binary.BigEndian.Uint32(head))
 }
 
-// ask puts the next request of a worker, if there is one, after those that are to be sent.
+// enqueue appends the worker's next request, if any, to the output buffer.
 func (s *stream) ask(w *worker, next func(*worker) *task) {
 	t := next(w)
 	if t == nil {
@@ -112,7 +112,7 @@ func (s *stream) ask(w *worker, next func(*worker) *task) {
 	w.turn++
 }
 
-// check looks whether a frame is the answer that a worker waits for.
+// check verifies that frame is a successful reply to the worker's request.
 func (s *stream) check(w *worker, frame []byte) error {
 	var h wire.ReplyHeader
 	d := wire.NewDecoder(frame)

@@ -18,7 +18,7 @@ const (
 	zkCliTree = "/trees/zkcli"
 	kazooTree = "/trees/kazoo"
 
-	undoZnodes  = 9_000 // few enough for the journal of undo
+	undoZnodes  = 9_000 // small enough to fit in the undo journal
 	zkCliZnodes = 100_000
 	kazooZnodes = 3_000
 )
@@ -29,11 +29,11 @@ type treeCommand struct {
 	tree   string
 	znodes int
 	argv   []string
-	status int  // its exit status
-	own    bool // it is zooctl
+	status int // expected exit code
+	own    bool
 	lines  bool // it prints at least a line for each znode
 	quick  bool // it only reads, and is short enough to be repeated
-	acls   bool // it is compared with reading the ACLs alone
+	acls   bool // compare it with a client that only reads the ACLs
 }
 
 // treeCommands returns the commands, each after its baseline.
@@ -91,7 +91,7 @@ func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64
 		return 0, 0, fmt.Errorf("%s: %w", t.title, err)
 	}
 	peak := make(chan int64)
-	go func() { peak <- peakMemory(cmd.Process.Pid) }() // ends with the process
+	go func() { peak <- peakMemory(cmd.Process.Pid) }() // returns when the process exits
 	_ = cmd.Wait()                                      // the status is checked below
 	took, memory := time.Since(began), <-peak
 	if cmd.ProcessState.ExitCode() != t.status {
@@ -109,12 +109,12 @@ func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64
 	return took, memory, nil
 }
 
-// peakMemory polls the peak resident size of a process until it ends; 0 is unknown. The rusage of a child would
-// include the memory of this process, which it shares until exec.
+// peakMemory polls the peak RSS of a process until it exits. It returns bytes, or 0 if unknown. A child's
+// rusage cannot be used, because it includes the memory that the child shares with this process until exec.
 func peakMemory(pid int) int64 {
 	var kB int64
 	for ; ; time.Sleep(20 * time.Millisecond) {
-		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // empty after the end
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // empty once the process is gone
 		_, rest, _ := strings.Cut(string(status), "VmHWM:")
 		if _, err := fmt.Sscan(rest, &kB); err != nil {
 			return kB << 10

@@ -14,11 +14,11 @@ import (
 
 const (
 	treeWidth  = 1000 // children of each parent in a measured subtree
-	treeRounds = 3    // at most, for 100,000 znodes
+	treeRounds = 3    // maximum number of rounds with 100,000 znodes
 	quickRuns  = 3    // measured runs of a quick command, after one that warms up the JVM
 )
 
-// The rows that others are compared with.
+// Titles of the baseline rows.
 const (
 	treeList   = "`zkCli.sh ls -R`"
 	treeACLs   = "`getACL` of each znode, 64 in flight"
@@ -44,13 +44,14 @@ func measureTrees(znodes int) part {
 	})
 }
 
-// treeBed is where commands on trees run.
+// treeBed is the environment for subtree benchmarks.
 type treeBed struct {
 	dir, zooctl, server string
 	conn                *ops.Conn
 }
 
-// atFollower gives all clients one server: at a random one, some would meet a cold JVM and others a warm one.
+// atFollower connects all clients to the same follower. With random servers, some clients would get a cold
+// JVM and others a warm one.
 func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *figures) error) part {
 	return func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
@@ -70,7 +71,7 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *fi
 		if err != nil {
 			return err
 		}
-		defer func() { _ = c.Close() }() // nothing depends on it
+		defer func() { _ = c.Close() }() // best effort
 		return measure(ctx, o, e, &treeBed{dir, zooctl, follower.Address, c}, f)
 	}
 }
@@ -78,7 +79,7 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *fi
 // measure adds the rate and the peak memory of the command to f.
 func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *figures) (err error) {
 	var before time.Duration
-	if t.acls { // before and after: Apache ZooKeeper gets faster while it runs
+	if t.acls { // measure the baseline before and after, because Apache ZooKeeper speeds up over time
 		if before, err = readACLs(ctx, c, t.tree); err != nil {
 			return err
 		}
@@ -135,10 +136,10 @@ func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand
 	return c.Sync(ctx, "/trees")
 }
 
-// aclsUnderWay is how many requests a client has under way that reads ACLs and does nothing else.
+// aclsInFlight is the number of concurrent requests in readACLs.
 const aclsUnderWay = 64
 
-// readACLs returns the time that such a client takes for a subtree.
+// readACLs returns the time that a minimal client needs to read all ACLs in a subtree.
 func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, error) {
 	all, err := c.List(ctx, []string{path}, ops.ListOptions{Recursive: true})
 	if err != nil {

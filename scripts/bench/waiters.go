@@ -25,7 +25,7 @@ func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *figures) er
 	all, err := e.sessions(ctx, waiters+1)
 	defer func() {
 		for _, c := range all {
-			_ = c.Close() // the ensemble goes with them
+			_ = c.Close() // the ensemble is about to be removed anyway
 		}
 	}()
 	if err != nil {
@@ -66,7 +66,7 @@ func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Con
 	errs := make([]error, len(all))
 	var wg sync.WaitGroup
 	for i, c := range all {
-		wg.Go(func() { errs[i] = barrier.Pass(ctx, c, path, false) }) // ends with the barrier
+		wg.Go(func() { errs[i] = barrier.Pass(ctx, c, path, false) }) // returns when the barrier opens
 	}
 	for watches := 0; watches < len(all); {
 		if err := pause(ctx, 20*time.Millisecond); err != nil {
@@ -83,7 +83,7 @@ func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Con
 	return time.Since(began), errors.Join(err, firstOf(errs))
 }
 
-// watches is how many watches the servers keep.
+// watches returns the total number of watches on all servers.
 func (e *ensemble) watches(ctx context.Context) (sum int, err error) {
 	for _, addr := range e.Servers {
 		d := net.Dialer{Timeout: ensembleTimeout}

@@ -8,14 +8,15 @@ import (
 	"slices"
 )
 
-// The sizes of the subtrees of the walks. Mirror reads all three.
+// Subtree sizes for the traversal benchmarks. mirrorZnodes is the total over all subtrees.
 const (
 	walkZnodes      = 100_000
 	walkZkCliZnodes = 20_000
 	mirrorZnodes    = 200_000
 )
 
-// measureWalks reads a subtree of Apache ZooKeeper. All rounds use the same servers, and one before them warms these up.
+// measureWalks benchmarks subtree traversals on Apache ZooKeeper. All rounds use the same servers, after one
+// warm-up round.
 func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, error) {
 	script := zkCli(o.dist)
 	if script == "" {
@@ -59,7 +60,8 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 	return machineLine(o, &r) + "\n\n" + r.treeTable([]string{apache}), nil
 }
 
-// measureZkCliWalk leaves out the start of the JVM, which would weigh more in the small subtree of zkCli.sh.
+// measureZkCliWalk measures 'zkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
+// zkCli.sh's smaller subtree.
 func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *figures) error {
 	idle := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
 	start, _, err := idle.run(ctx, dir)

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// A JVM compiles for hundreds of thousands of requests, and until then a request costs it about
-// twice as much. The warm-up sends batches with a fixed mix of requests, and watches their cost.
+// The JVM's JIT compiler stays busy for hundreds of thousands of requests, during which a request takes about
+// twice the CPU time. The warm-up sends batches with a fixed request mix and monitors their CPU time.
 const (
 	warmBatch      = 4 * warmZnodes * inFlight // requests in a batch
-	warmZnodes     = 40                        // that each worker creates, sets, gets and deletes in a batch
-	warmWindow     = 4                         // batches that are compared with as many before them
-	warmMinBatches = 3 * warmWindow            // the cost is level at the start, too, while the compiler is busy
+	warmZnodes     = 40                        // znodes that each worker creates, sets, gets and deletes per batch
+	warmWindow     = 4                         // batches per window; the last two windows are compared
+	warmMinBatches = 3 * warmWindow            // skips the initial plateau while the compiler is busy
 	warmMaxBatches = 100
 	warmTolerance  = 0.05
 )
 
-// warmed measures a part on warm servers.
+// warmed returns a part that warms up the servers before it runs measure.
 func warmed(measure part) part {
 	return func(ctx context.Context, o *options, e *ensemble, f *figures) error {
 		if _, err := e.warmUp(ctx, o); err != nil {
@@ -82,7 +82,7 @@ func hasLevelledOff(costs []float64) bool {
 	return median(costs[n-warmWindow:]) >= (1-warmTolerance)*median(costs[n-2*warmWindow:n-warmWindow])
 }
 
-// warmLine describes a warm-up for the page of figures.
+// warmLine describes a warm-up for the results page.
 func warmLine(title string, costs []float64) string {
 	n := len(costs)
 	if n == 0 {

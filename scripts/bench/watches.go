@@ -16,7 +16,7 @@ import (
 // watchWrites is the number of changes per watcher and round.
 const watchWrites = 1000
 
-// etcdKey is what a watcher of etcd watches.
+// etcdKey is the etcd key that the benchmarks read, write and watch.
 const etcdKey = "bench"
 
 // watcher is a program that prints changes, with the function that makes them.
@@ -27,9 +27,9 @@ type watcher struct {
 	lines *bufio.Reader
 }
 
-// measureWatches takes the time from before a write is sent until a program that watches has
-// printed it: zooctl and kazoo on the embedded ensemble, etcdctl on a server of etcd. All of
-// them run at the same time and are told something in turn.
+// measureWatches measures the time from sending a write until a watching program prints it. zooctl and kazoo
+// use the embedded ensemble, and etcdctl uses one etcd server. All watchers run at the same time, and the
+// writes go to them round-robin.
 func measureWatches(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
 	all := []*watcher{
 		{command: command{title: "`zooctl watch --values`", argv: []string{b.zooctl, "-z", b.servers, "watch", "--values", "/bench-zooctl"}}, write: setter(b.conn, "/bench-zooctl")},
@@ -82,8 +82,8 @@ func setter(c *zk.Conn, path string) func(context.Context, string) error {
 	}
 }
 
-// startTethered starts a program that ends with this one, however that ends: its input is a pipe of
-// ours.
+// startTethered starts a program that cannot outlive ctx or this process, and returns its stdout. A wrapper
+// shell kills the program when its stdin, a pipe from this process, is closed.
 func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
 	cmd := exec.CommandContext(ctx, "sh", append([]string{"-c", `"$@" & read _; kill $!`, "sh"}, argv...)...)
 	in, err := cmd.StdinPipe()
@@ -98,14 +98,14 @@ func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	go func() { _ = cmd.Wait() }() // ends with ctx
+	go func() { _ = cmd.Wait() }() // returns after ctx is cancelled
 	return out, nil
 }
 
 // ready writes until the program has printed something.
 func (w *watcher) ready(ctx context.Context) error {
 	seen := make(chan error, 1)
-	go func() { seen <- w.read("ready") }() // ends with the program at the latest
+	go func() { seen <- w.read("ready") }() // returns at the latest when the program exits
 	for end := time.Now().Add(ensembleTimeout); time.Now().Before(end); {
 		if err := w.write(ctx, "ready"); err != nil {
 			return err
@@ -115,7 +115,7 @@ func (w *watcher) ready(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			// What else was written comes before this.
+			// Drain the output of any remaining "ready" writes.
 			_, err = w.timeUntilPrinted(ctx, "steady.")
 			return err
 		case <-time.After(100 * time.Millisecond):
@@ -143,5 +143,5 @@ func (w *watcher) read(value string) error {
 	}
 }
 
-// watchHeading heads the times of the watchers.
+// watchHeading is the heading of the watch latency table.
 const watchHeading = "From a write to the line that a watcher prints, %d writes each, in turn:\n\n| watcher"

@@ -12,19 +12,20 @@ import (
 	"time"
 )
 
-// weight is what a program and its helpers take beside their jobs. RSS counts a shared page for each process,
-// and PSS once.
+// footprint is the resource use of a program and its helper processes, excluding their jobs. RSS counts a
+// shared page once per process, and PSS once in total.
 type weight struct {
 	processes, threads int
 	rss, pss           int64
 }
 
-// waitingJob is a job that runs until the file "enough" exists. It has a variable by which the helpers differ from it.
+// waitingJob is a job that runs until the file "enough" exists. The jobMark environment variable
+// distinguishes it from helper processes.
 var waitingJob = []string{"env", jobMark, "sh", "-c", `echo >> running; until [ -e enough ]; do sleep 0.1; done`}
 
 const jobMark = "BENCH_JOB=1"
 
-// workerWeights renders the weights of programs that run 20 jobs at a time.
+// workerFootprints renders the footprints of programs that run 20 jobs at a time.
 func (b *testbed) workerWeights(ctx context.Context) (string, error) {
 	const slots = 20
 	n := strconv.Itoa(slots)
@@ -39,7 +40,8 @@ func (b *testbed) workerWeights(ctx context.Context) (string, error) {
 	})
 }
 
-// weightTable runs waitingJob with each command, and renders the weights once so many jobs have started.
+// footprintTable runs waitingJob under each command, and renders each footprint once the given number of jobs
+// has started.
 func (b *testbed) weightTable(ctx context.Context, heading string, jobs int, commands []command) (string, error) {
 	text := "| " + heading + " | processes | threads | RSS | PSS |\n|---|---|---|---|---|\n"
 	for _, c := range commands {

@@ -23,23 +23,23 @@ const (
 	largeBacklog  = 100_000
 )
 
-// The rows that others are compared with.
+// Titles of the baseline rows.
 const (
 	rowXargs   = "`xargs -P 2`"
 	rowOneSlot = "`queue work -j 1`, over 30 ms"
 	rowBacklog = "`pool worker -j 2`, 3,000 waiting tasks"
 )
 
-// costRow is the suffix for the row with the processor time of an item.
+// costRow is the suffix of the row with the CPU time per item.
 const costRow = ": cost"
 
-// workLoad measures the items in a second, and the processor time for each, on a queue or pool at path.
+// workLoad measures items per second and CPU time per item, on a queue or pool at path.
 type workLoad struct {
 	title   string
 	measure func(ctx context.Context, path string) (rate float64, cost time.Duration, err error)
 }
 
-// measureWorkers runs commands for the items of queues and pools, beside the programs that do so on one machine.
+// measureWorkers compares queue and pool workers with xargs and GNU parallel.
 func measureWorkers(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
 	far, err := distant(ctx, b.servers)
 	if err != nil {
@@ -111,12 +111,12 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 			return dispatch(ctx, path)
 		}},
 		{"`pool worker -j 2`, 100,000 waiting tasks", func(ctx context.Context, _ string) (float64, time.Duration, error) {
-			return dispatch(ctx, "/backlog") // a round takes about one in a hundred
+			return dispatch(ctx, "/backlog") // each round consumes about 1% of the backlog
 		}},
 	}
 }
 
-// own returns a command line of zooctl for the bed's servers.
+// zooctlArgv returns a zooctl command line for the testbed's servers.
 func (b *testbed) own(args ...string) []string {
 	return append([]string{b.zooctl, "-z", b.servers}, args...)
 }
@@ -128,7 +128,7 @@ func (b *testbed) command(ctx context.Context, argv ...string) *exec.Cmd {
 	return cmd
 }
 
-// withStderr adds to an error what a command that has ended has said.
+// withStderr adds the stderr of a finished command to err.
 func withStderr(cmd *exec.Cmd, err error) error {
 	if err == nil {
 		return nil
@@ -141,14 +141,14 @@ const workItem = "x"
 
 func itemLines(n int) io.Reader { return strings.NewReader(strings.Repeat(workItem+"\n", n)) }
 
-// feed gives items to a command that pushes or submits.
+// feed pipes the given number of items into 'queue push' or 'pool submit'.
 func (b *testbed) feed(ctx context.Context, items int, args ...string) error {
 	cmd := b.command(ctx, append(b.own(args...), "--lines")...)
 	cmd.Stdin = itemLines(items)
 	return withStderr(cmd, cmd.Run())
 }
 
-// topUpQueue gives a queue its farItems again.
+// topUpQueue refills a queue to farItems items.
 func (b *testbed) topUpQueue(ctx context.Context, path string) error {
 	exists, stat, err := b.conn.Exists(path + "/entries")
 	missing := farItems
@@ -161,7 +161,8 @@ func (b *testbed) topUpQueue(ctx context.Context, path string) error {
 	return b.feed(ctx, missing, "queue", "push", path)
 }
 
-// timeItems runs a worker to its end, or until waiter has ended. The cost includes the worker's descendants.
+// timeItems runs worker until it exits, or until waiter exits if that is not nil. The CPU time includes the
+// worker's descendants.
 func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Duration, err error) {
 	began := time.Now()
 	if err := worker.Start(); err != nil {
@@ -178,12 +179,12 @@ func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Dur
 }
 
 func endWorker(worker *exec.Cmd) {
-	_ = worker.Process.Signal(syscall.SIGTERM) // it may have ended
-	_ = worker.Wait()                          // its status is that of the signal
+	_ = worker.Process.Signal(syscall.SIGTERM) // it may already have exited
+	_ = worker.Wait()                          // the exit status only reflects the signal
 }
 
-// timeWorker lets a worker with a supply of items run for a time, after it has got going. The cost is that of the
-// worker's own process.
+// timeWorker measures a worker on a backlog for the given time, excluding its startup. The CPU time covers
+// only the worker's own process.
 func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...string) (rate float64, cost time.Duration, err error) {
 	done := filepath.Join(b.dir, "done")
 	if err := os.WriteFile(done, nil, 0o600); err != nil {
@@ -197,7 +198,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 		endWorker(worker)
 		err = withStderr(worker, err)
 	}()
-	const startUp = 300 * time.Millisecond // of the slots and their guards
+	const startUp = 300 * time.Millisecond // time for the slots and their watchdogs to start
 	var marks [3]workMark
 	for i, wait := range []time.Duration{0, startUp, length} {
 		if err := pause(ctx, wait); err != nil {
@@ -212,7 +213,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 	return float64(items) / to.at.Sub(from.at).Seconds(), (to.used - from.used) / time.Duration(items), nil
 }
 
-// workMark is the state of a worker at the end of an item.
+// workMark is a snapshot of a worker's progress, taken when an item completes.
 type workMark struct {
 	at    time.Time
 	items int
@@ -240,7 +241,8 @@ func markNextItem(ctx context.Context, done string, pid int) (workMark, error) {
 	}
 }
 
-// threadTime is [workedBy] without its steps of 10 ms, for a process whose threads do not end.
+// threadTime is like [processCPUTime], but is not limited to 10 ms resolution. It does not count threads that
+// have exited.
 func threadTime(pid int) (total time.Duration, err error) {
 	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
 	if len(files) == 0 {

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	// redialPause is the pause before a writer connects again. The client libraries wait
-	// a second, which would hide what is measured.
+	// redialPause is the delay before a writer reconnects. Client libraries wait a second, which would mask
+	// the failover time.
 	redialPause = 5 * time.Millisecond
-	// answerTime bounds the wait for one answer of a server: one that is cut off
-	// from its leader may keep a request to itself.
+	// defaultReplyTimeout limits the wait for a reply, because a server that has lost its leader may never
+	// answer.
 	answerTime = time.Second
 )
 
@@ -23,9 +23,8 @@ type mark struct {
 	sent, acked time.Time
 }
 
-// writer writes one znode through one server, over and over, in one session that it
-// takes up again after every failure. It speaks the protocol itself because it has
-// to connect again at once.
+// writer repeatedly writes one znode through one server, and resumes its session after every failure. It uses
+// a rawSession so that it can reconnect immediately.
 type writer struct {
 	rawSession
 
@@ -33,14 +32,14 @@ type writer struct {
 	marks chan<- mark
 }
 
-// run ends with ctx.
+// run writes until ctx is cancelled.
 func (w *writer) run(ctx context.Context) {
 	defer w.hangUp()
 	for ctx.Err() == nil {
 		m, err := w.write(ctx)
 		if err != nil {
 			w.hangUp()
-			_ = pause(ctx, redialPause) // its end is seen above
+			_ = pause(ctx, redialPause) // the loop condition handles cancellation
 			continue
 		}
 		select {
@@ -51,7 +50,7 @@ func (w *writer) run(ctx context.Context) {
 	w.closeSession()
 }
 
-// write makes or sets the znode, connecting first if need be.
+// write sets or creates the znode, connecting first if necessary.
 func (w *writer) write(ctx context.Context) (mark, error) {
 	if w.nc == nil {
 		if err := w.connect(ctx); err != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// goZookeeper does with go-zookeeper/zk whatever it can do of what ops/wire knows.
+// goZookeeper exercises the operations that both go-zookeeper/zk and ops/wire support.
 func goZookeeper(ctx context.Context, p *proxy) error {
-	states := make(chan zk.State, 100) // more than there will be
+	states := make(chan zk.State, 100) // large enough that the callback never blocks
 	c, _, err := zk.Connect([]string{p.addr()}, 10*time.Second, zk.WithLogInfo(false), zk.WithEventCallback(func(e zk.Event) { states <- e.State }))
 	if err != nil {
 		return err

@@ -1,12 +1,11 @@
-// Command capture records what go-zookeeper and kazoo say to a real Apache ZooKeeper
-// and what it answers, frame by frame, for the tests of ops/wire:
+// Command capture records the frames that go-zookeeper and kazoo exchange with a real Apache ZooKeeper, as
+// test data for ops/wire:
 //
 //	go run ./scripts/capture PYTHON DIRECTORY
 //
-// PYTHON is an interpreter that has kazoo. Each client gets a file in the directory,
-// with a frame to a line: the connection's number, the direction (> to the server), and
-// the frame without its length, in hexadecimal. Nothing is decoded here, so that what is
-// tested is not what has written the test.
+// PYTHON is an interpreter with kazoo installed. The command writes one file per client, with one line per
+// frame: the connection number, the direction (> means to the server), and the frame in hexadecimal without
+// its length prefix. Frames are not decoded, so the test data is independent of the code under test.
 package main
 
 import (
@@ -49,7 +48,7 @@ func run(ctx context.Context, python, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = cluster.Down(context.WithoutCancel(ctx), false) }() // it goes with this process at the latest
+	defer func() { _ = cluster.Down(context.WithoutCancel(ctx), false) }() // the cluster cannot outlive this process anyway
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}

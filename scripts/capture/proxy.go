@@ -12,11 +12,11 @@ import (
 	"syscall"
 )
 
-// maxFrame bounds what is taken for a frame, in bytes.
+// maxFrame is the maximum frame size in bytes.
 const maxFrame = 1 << 20
 
-// proxy stands between one client and the servers, and writes down every frame. Each
-// connection goes to the next server.
+// proxy records every frame between one client and the servers. It assigns connections to servers
+// round-robin.
 type proxy struct {
 	l       net.Listener
 	servers []string
@@ -34,7 +34,7 @@ func listen(servers []string) (*proxy, error) {
 		return nil, err
 	}
 	p := &proxy{l: l, servers: servers}
-	p.wg.Go(p.accept) // ends with the listener
+	p.wg.Go(p.accept) // returns when the listener is closed
 	return p, nil
 }
 
@@ -52,7 +52,7 @@ func (p *proxy) accept() {
 		p.mu.Unlock()
 		server, err := net.Dial("tcp", p.servers[n%len(p.servers)])
 		if err != nil {
-			_ = client.Close() // it tries again
+			_ = client.Close() // the client will retry
 			continue
 		}
 		p.mu.Lock()
@@ -63,7 +63,7 @@ func (p *proxy) accept() {
 	}
 }
 
-// carry passes frames on until either side ends.
+// forward records and forwards frames in one direction until either side closes.
 func (p *proxy) carry(conn int, direction byte, to, from net.Conn) {
 	defer func() { _, _ = to.Close(), from.Close() }()
 	for {
@@ -80,7 +80,7 @@ func (p *proxy) carry(conn int, direction byte, to, from net.Conn) {
 	}
 }
 
-// readFrame reads a frame with its length before it.
+// readFrame reads a frame and returns it with its length prefix.
 func readFrame(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -102,11 +102,11 @@ func (p *proxy) cut() {
 	p.open = nil
 	p.mu.Unlock()
 	for _, nc := range open {
-		_ = nc.Close() // it may be closed
+		_ = nc.Close() // it may already be closed
 	}
 }
 
-// cutOn has cmd ask for a cut with each byte that it writes to its standard output.
+// cutOn makes every write to cmd's stdout call cut.
 func (p *proxy) cutOn(cmd *exec.Cmd) { cmd.Stdout = cutter{p} }
 
 type cutter struct{ p *proxy }
@@ -116,7 +116,7 @@ func (c cutter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// close ends the proxy and waits for its goroutines.
+// close shuts the proxy down and waits for its goroutines.
 func (p *proxy) close() error {
 	err := p.l.Close()
 	p.cut()

@@ -1,8 +1,11 @@
-// Package compat shows that what worked with a release works today: Go programs that use its
-// packages, scripts that use its commands, all that it has stored, and its program beside today's
-// on one ensemble. 'make compat' runs the tests.
+// Package compat tests backward compatibility with earlier releases. It covers Go programs that import a
+// release's packages, scripts that use its commands, the data that it stored, and running it alongside the
+// current build on one ensemble. 'make compat' runs the tests.
 //
-// The scripts, help, manual and program of a release come from the repository's history. testdata/released
-// has the rest: from record.sh the data of each release and the API of the newest, and the lists of what has
-// changed on purpose. The folder idioms has what users type; a break that no test has found adds to it.
+// A release's scripts, help, manual and executable come from the git history. testdata/released contains each
+// release's data and the newest release's API, both written by record.sh, and the lists of intentional
+// changes. The idioms directory contains typical user commands. Add a case there when a regression escapes
+// the tests.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package compat

@@ -10,11 +10,11 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
-// frameTimeout bounds the wait for one frame. A server that exceeds it was starved, which is no
+// frameTimeout limits the wait for one frame. A timeout is treated as an overloaded server, not as a
 // difference.
 const frameTimeout = time.Minute
 
-// sessionTime is the longest timeout that servers give, in milliseconds.
+// sessionTimeoutMillis is the longest session timeout that the servers grant.
 const sessionTime = 40_000
 
 type reply = raw.Reply
@@ -27,7 +27,7 @@ type client struct {
 	events   []reply // received, and not yet consumed
 }
 
-// dial opens a session, or takes one up with its id and password.
+// dial opens a new session, or resumes the session with the given id and password.
 func dial(addr string, id int64, password []byte) (*client, error) {
 	nc, err := raw.Dial(context.Background(), addr, frameTimeout)
 	if err != nil {
@@ -64,8 +64,8 @@ func (c *client) call(op wire.Op, body []byte) (reply, error) {
 	return c.receive(xid)
 }
 
-// reach returns once the server has applied the transaction with this zxid, and so has
-// sent the events that it sets off.
+// awaitZxid waits until the server has applied the transaction zxid, and has therefore sent the watch events
+// that it triggered.
 func (c *client) reach(zxid int64) error {
 	for end := time.Now().Add(frameTimeout); ; {
 		r, err := c.call(wire.OpPing, nil)
@@ -82,7 +82,7 @@ func (c *client) reach(zxid int64) error {
 // answer a few between an error reply and closing the connection.
 const pingsUntilOpen = 1000
 
-// ends reports whether the server ends the connection.
+// closedByServer reports whether the server closes the connection within pingsUntilOpen pings.
 func (c *client) ends() (bool, error) {
 	for range pingsUntilOpen {
 		if _, err := c.call(wire.OpPing, nil); errors.Is(err, raw.ErrEnded) {

@@ -13,7 +13,7 @@ type pair struct{ one, other *ensemble }
 // starvedTimes limits the attempts at a sequence on an overloaded ensemble.
 const starvedTimes = 20
 
-// compare runs a sequence on both and returns the first difference, in words, or "".
+// compare runs a sequence on both ensembles. It returns a description of the first difference, or "".
 func (p pair) compare(s sequence) (string, error) {
 	var err error
 	for range starvedTimes {
@@ -28,7 +28,7 @@ func (p pair) compare(s sequence) (string, error) {
 			return p.difference(s, texts[0], texts[1]), nil
 		}
 		err = fmt.Errorf("%v; %v", errs[0], errs[1]) //nolint:errorlint // for people
-		time.Sleep(time.Second)                      // a starved server gets some time
+		time.Sleep(time.Second)                      // give an overloaded server time to recover
 	}
 	return "", err
 }
@@ -57,8 +57,8 @@ func (p pair) differsReproducibly(s sequence) (string, error) {
 	return found, nil
 }
 
-// shortest leaves out steps as long as the difference stays: half of them, a quarter,
-// down to each alone.
+// minimize shrinks a sequence while the difference persists, as in delta debugging. It tries removing chunks
+// of steps, halving the chunk size down to one step.
 func (p pair) shortest(s sequence) (sequence, string) {
 	found := ""
 	for size := len(s.steps); size > 0; {
@@ -81,7 +81,7 @@ func (p pair) shortest(s sequence) (sequence, string) {
 	return s, found
 }
 
-// report says what to do to see the difference.
+// report formats a difference and the sequence that reproduces it.
 func report(s sequence, found string) string {
 	return fmt.Sprintf("%s\nThe shortest sequence (%s is its own znode): %v", found, strings.TrimPrefix(root, "/"), s)
 }

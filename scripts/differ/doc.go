@@ -1,21 +1,24 @@
-// Package differ sends random sequences of operations to an embedded ensemble and to
-// one of Apache ZooKeeper, and compares what comes back: every reply, error, Stat and
-// event, and whether the connection continues.
+// Package differ is a differential test. It sends random operation sequences to an embedded ensemble and to
+// Apache ZooKeeper, and compares every reply, error, Stat and watch event, and whether the connection stays
+// open.
 //
-// A sequence is a list of steps by a few clients on three servers: all operations and their failures,
-// sequential znodes, multi, ACLs and identities, quotas, containers and TTLs, all kinds of watches, and
-// sessions that end or move to another server. Its seed and number determine it.
+// A sequence is a list of steps by a few clients on three servers. Steps cover all operations and their
+// failures, sequential znodes, multi, ACLs and identities, quotas, containers and TTLs, all watch types, and
+// sessions that close or move to another server. A seed and a sequence number determine the sequence.
 //
-// Values that must differ between ensembles are compared by relation: zxids by their order, sessions by their
-// client, and times by being the same for one zxid. Sequences run in parallel, so the zxid of a read only
-// shows that the server is not behind. One sequence in twenty runs alone, and compares that zxid too.
+// Values that necessarily differ between ensembles are normalized. Zxids are compared by rank and sessions by
+// client, and timestamps only have to be consistent for each zxid. Sequences run in parallel, so the zxid of
+// a read is only checked for not being stale. One sequence in twenty runs alone and compares that zxid too.
 //
-// A sequence with a difference is run again. If the difference does not repeat, it is reported as fleeting: an
-// Apache server may check a write against a stale tree. Otherwise the sequence is minimized and printed.
+// A sequence that shows a difference is rerun. If the difference does not recur, it is reported as
+// "fleeting", because an Apache server may check a write against a stale tree. Otherwise the sequence is
+// minimized and printed.
 //
-// Before the sequences, the test compares what they do not show: the Stat of /zookeeper/config, and which metrics
-// mntr lists on the leader and for quotas.
+// The test first compares state that the sequences do not cover: the Stat of /zookeeper/config, and the
+// leader and quota metrics that mntr lists.
 //
-// The test obeys DIFFER_SEQUENCES (how many, 500 by default), DIFFER_SEED, and
-// DIFFER_ONLY (the number of the only sequence to run).
+// It reads the environment variables DIFFER_SEQUENCES (number of sequences, default 500), DIFFER_SEED and
+// DIFFER_ONLY (run only the sequence with this number).
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package differ

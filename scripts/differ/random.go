@@ -7,27 +7,28 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// superPair authenticates the super user, on both ensembles.
+// Digest credentials. superPair is the superuser's USER:PASSWORD on both ensembles.
 const (
 	superPair   = "super:secret"
 	superDigest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4="
 	annsDigest  = "ann:i9V/d2HTT0sehGWzvQcFNipywIQ="
 )
 
-// quota is where the quota of the sequence's own znode stands.
+// quota is the path of the quota for the sequence's root znode.
 const quota = "/zookeeper/quota" + root
 
-// maker makes the steps of a sequence.
+// generator generates random steps.
 type maker struct {
 	*rand.Rand
 	older                       bool
-	once, persistent, recursive bool // the kinds of watches that there are
+	once, persistent, recursive bool // watch types that the sequence may use
 }
 
-// newSequence makes the sequence of a seed and a number.
+// newSequence generates the sequence for a seed and a sequence number. If older is true, it avoids behaviour
+// that differs in ZooKeeper 3.8.
 func newSequence(seed, number uint64, older bool) sequence {
 	m := maker{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
-	if older { // the last watch of a client on a path replaced those of other kinds before 3.9
+	if older { // before 3.9, a client's new watch on a path replaced its watches of other types
 		kind := m.IntN(4)
 		m.once = kind < 2
 		m.persistent = kind == 2
@@ -47,7 +48,7 @@ func newSequence(seed, number uint64, older bool) sequence {
 	return s
 }
 
-// pick returns one of a list.
+// pick returns a random element of all.
 func pick[T any](m maker, all ...T) T { return all[m.IntN(len(all))] }
 
 // path returns one of a few paths, so that steps collide; rarely an invalid one.
@@ -75,8 +76,8 @@ func (m maker) data() []byte {
 
 func (m maker) version() int32 { return pick[int32](m, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
 
-// acl returns an ACL. Before 3.8.4 and 3.9.2, watchers got events for unreadable znodes, so there every client
-// may read.
+// acl returns a random ACL. Before 3.8.4 and 3.9.2, watchers received events for unreadable znodes, so for
+// older servers the ACL always lets everyone read.
 func (m maker) acl() []wire.ACL {
 	if m.IntN(3) > 0 {
 		return wire.WorldACL()
@@ -110,7 +111,7 @@ func (m maker) create() (wire.Op, wire.CreateRequest, int64) {
 	}
 	ttl := pick[int64](m, 1<<39, 1<<39, 1<<39, 1<<39, 0, -1, 1<<40)
 	if op == wire.OpCreateTTL && r.Flags != wire.FlagTTL && r.Flags != wire.FlagTTLSeq {
-		ttl = max(ttl, 0) // else Apache's servers would write what they cannot apply
+		ttl = max(ttl, 0) // otherwise Apache's servers would log a transaction that they cannot apply
 	}
 	return op, r, ttl
 }
@@ -192,7 +193,7 @@ func (m maker) step() step {
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.own(), Mode: wire.WatchPersistent}
 	case n < 79 && m.recursive:
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.own(), Mode: wire.WatchRecursive}
-	case n < 82 && !m.older: // 3.8.0 answers for the watches of others and of other kinds, too
+	case n < 82 && !m.older: // 3.8.0 also considers other clients' watches and other watch types
 		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.own(), Type: wire.WatcherType(1 + m.IntN(3))}
 	case n < 84:
 		s.op, s.record = opRearm, m.watches()
@@ -226,14 +227,13 @@ func asSingleRequest(c wire.MultiOp) (wire.Op, wire.Record) {
 	case wire.OpCreateTTL:
 		return c.Op, &wire.CreateTTLRequest{CreateRequest: c.Create, TTL: c.TTL}
 	}
-	if c.Op == wire.OpCheck || c.Op == wire.OpGetData || c.Op == wire.OpGetChildren { // for a reader: they never go alone
+	if c.Op == wire.OpCheck || c.Op == wire.OpGetData || c.Op == wire.OpGetChildren { // only for display; these parts of a multi are never sent alone
 		return c.Op, &wire.CheckRequest{Path: c.Path, Version: c.Version}
 	}
 	return c.Op, &c.Create
 }
 
-// watches are those that a client arms again. There are none on the paths of other
-// sequences.
+// watches returns a random setWatches2 request. It avoids paths that other sequences change.
 func (m maker) watches() wire.Record {
 	some := func(kind bool) []string {
 		var all []string
@@ -255,7 +255,7 @@ func (m maker) rare() (wire.Op, wire.Record) {
 		return op, nil
 	case wire.OpGetEphemerals:
 		return op, &wire.PathRequest{Path: pick(m, "", "/", root, root+"/a")}
-	case wire.OpGetData: // what the servers keep of a quota
+	case wire.OpGetData: // read the quota's usage statistics
 		return op, &wire.PathWatchRequest{Path: quota + "/zookeeper_stats"}
 	case wire.OpSetData:
 		return op, &wire.SetDataRequest{Path: quota + "/zookeeper_limits", Data: []byte(m.limit()), Version: -1}

@@ -17,7 +17,7 @@ import (
 type ensemble struct {
 	name   string
 	addrs  []string
-	leader int  // the index of its address
+	leader int  // index in addrs
 	older  bool // ZooKeeper 3.8, which differs from 3.9 in a few answers
 	runs   atomic.Uint32
 }
@@ -27,10 +27,10 @@ type run struct {
 	*tape
 	e       *ensemble
 	seq     sequence
-	keeper  *client // the super user; on the leader, against whose tree Apache's ensemble checks writes
+	keeper  *client // superuser session on the leader, whose tree Apache checks writes against
 	clients [clients]*client
-	closed  [clients]bool // their session has ended
-	writes  []int64       // their zxids
+	closed  [clients]bool // whether each client has closed its session
+	writes  []int64       // zxids of the writes so far
 	made    map[string]struct{}
 }
 
@@ -74,7 +74,7 @@ func (r *run) step(s step) error {
 			events[k] = r.event(e)
 		}
 		if s.op == wire.OpCloseSession {
-			slices.Sort(events) // znodes of a session end in no order
+			slices.Sort(events) // a session's ephemeral znodes are deleted in unspecified order
 		}
 		for _, e := range events {
 			r.printf("; client %d is told %s", i, e)
@@ -96,7 +96,8 @@ func (r *run) do(s step) error {
 	return r.ask(s, c)
 }
 
-// move opens a session or takes it to another server.
+// move opens the client's session or resumes it on another server. Unless s is an opMove, it then sends the
+// request of s.
 func (r *run) move(s step, c *client) error {
 	server := r.seq.homes[s.client]
 	id := int64(0)
@@ -128,7 +129,7 @@ func (r *run) move(s step, c *client) error {
 	return r.ask(s, c)
 }
 
-// ask sends a request and takes down the reply.
+// request sends the request of s and records the reply.
 func (r *run) ask(s step, c *client) error {
 	op, body := s.op, s.record
 	if op == opRearm {
@@ -180,8 +181,8 @@ func (r *run) last() int64 {
 	return 0
 }
 
-// fence returns once every client's server has applied a transaction, so that what comes
-// next does not depend on which server is faster.
+// syncServers waits until every client's server has applied zxid, so that the next step does not depend on
+// replication lag.
 func (r *run) fence(zxid int64) error {
 	for _, c := range append(r.clients[:], r.keeper) {
 		if c != nil {
@@ -205,7 +206,7 @@ func (r *run) reconnect(s step, c *client) error {
 	return nil
 }
 
-// recordCreated remembers what was made, to delete it at the end.
+// recordCreated remembers the znodes that a request created, for cleanup.
 func (r *run) recordCreated(op wire.Op, got reply) {
 	if got.Err != wire.CodeOK {
 		return
@@ -225,7 +226,7 @@ func (r *run) recordCreated(op wire.Op, got reply) {
 	}
 }
 
-// clear ends the sessions and deletes all znodes, children first.
+// clear closes the sessions and deletes the created znodes, children first.
 func (r *run) clear() error {
 	for _, c := range r.clients {
 		if c == nil {

@@ -10,11 +10,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// states describes what no sequence of requests shows: the Stat of /zookeeper/config on each server, and the metrics
-// that mntr lists on the leader alone or for a quota.
+// states describes server state that the sequences do not cover: the Stat of /zookeeper/config on each
+// server, and the mntr metrics that are specific to the leader or to quotas.
 func (e *ensemble) states() ([]string, error) {
 	var lines []string
-	names := make([]map[string]struct{}, len(e.addrs)) // of metrics, by server
+	names := make([]map[string]struct{}, len(e.addrs)) // metric names, by server
 	for i, addr := range e.addrs {
 		c, err := dial(addr, 0, nil)
 		if err != nil {
@@ -55,7 +55,7 @@ func (e *ensemble) states() ([]string, error) {
 	for _, name := range slices.Sorted(maps.Keys(names[e.leader])) {
 		_, everywhere := others[name]
 		switch {
-		case strings.Contains(name, "_learner_handler_"), name == "zk_followers": // each on one engine only, as documented
+		case strings.Contains(name, "_learner_handler_"), name == "zk_followers": // documented differences between the engines
 		case !everywhere, strings.Contains(name, "_quota_"):
 			lines = append(lines, "mntr of the leader has "+name)
 		}

@@ -7,17 +7,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The steps that are no requests.
+// Pseudo-opcodes for steps that are not plain requests, and the dimensions of a sequence.
 const (
-	opMove   wire.Op = -100 // the client goes to another server with its session
+	opMove   wire.Op = -100 // the client resumes its session on another server
 	opRearm  wire.Op = -101 // setWatches2, relative to an earlier write of the sequence
 	clients          = 3
 	servers          = 3
 	rootSize         = len(root)
 )
 
-// root stands in every step for the znode that a run has for itself, whose name is as
-// long.
+// root is a placeholder for a run's private root znode. The real path has the same length, so it can be
+// substituted in encoded requests.
 const root = "/d-00000000"
 
 // step is one step of a sequence.
@@ -25,11 +25,11 @@ type step struct {
 	client int
 	op     wire.Op
 	record wire.Record
-	server int // opMove: where to
-	since  int // opRearm: the write after which the client missed everything, counted from 0
+	server int // for opMove: index of the target server
+	since  int // for opRearm: index of the last write that the client has seen
 }
 
-// String shows the step so that a reader can do it again.
+// String describes the step in enough detail to reproduce it.
 func (s step) String() string {
 	who := fmt.Sprintf("client %d: ", s.client)
 	switch s.op {
@@ -41,7 +41,7 @@ func (s step) String() string {
 	return who + describe(s.op, s.record)
 }
 
-// describe shows a request in short.
+// describe returns a short description of a request.
 func describe(op wire.Op, r wire.Record) string {
 	switch r := r.(type) {
 	case nil:

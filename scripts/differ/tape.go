@@ -15,8 +15,8 @@ type tape struct {
 	root     string
 	older    bool
 	lines    []string
-	times    map[int64]int64 // of transactions, by zxid
-	sessions map[int64]int   // the number of their client
+	times    map[int64]int64 // transaction timestamps, by zxid
+	sessions map[int64]int   // client index, by session ID
 }
 
 func newTape(root string, older bool) *tape {
@@ -35,7 +35,7 @@ var marked = regexp.MustCompile(`<z\d+>`)
 func (t *tape) normalizedLines() []string {
 	text := strings.ReplaceAll(strings.Join(t.lines, "\n"), t.root, root)
 	number := func(s string) int64 {
-		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // they are written by zxid
+		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // the zxid function writes valid numbers
 		return n
 	}
 	var all []int64
@@ -57,7 +57,8 @@ func zxid(z int64) string {
 	return fmt.Sprintf("<z%d>", z)
 }
 
-// reply records a reply. For a zxid of another sequence it records only whether it is behind the last write.
+// reply records a reply. Unless exact is true, its zxid may come from another sequence, so reply records only
+// whether it is behind last.
 func (t *tape) reply(op wire.Op, r reply, exact bool, last int64) {
 	at := zxid(r.Zxid)
 	switch {
@@ -120,7 +121,7 @@ func (t *tape) results(d *wire.Decoder) {
 		done := d.Bool()
 		code := d.Int32()
 		plain := t.older && op == wire.OpCreate2
-		if plain { // in a list it was taken for a create before 3.8.2, and answered without a Stat
+		if plain { // before 3.8.2, create2 in a multi was treated as create and returned no Stat
 			op = wire.OpCreate
 		}
 		t.printf(" [%v %t %d", op, done, code)
@@ -142,8 +143,8 @@ func (t *tape) results(d *wire.Decoder) {
 	}
 }
 
-// stat shows a Stat. The times in it must be those that others tell of the same
-// transactions.
+// stat decodes and formats a Stat. It flags timestamps that disagree with earlier replies about the same
+// transaction.
 func (t *tape) stat(d *wire.Decoder) string {
 	var s wire.Stat
 	s.Decode(d)
@@ -170,7 +171,7 @@ func (t *tape) event(r reply) string {
 	e.Decode(&d)
 	at := zxid(r.Zxid)
 	if t.older {
-		at = "" // reported since 3.9
+		at = "" // events carry a zxid only since 3.9
 	}
 	return fmt.Sprintf("%d %d %q %s %d", e.Type, e.State, e.Path, at, d.Len())
 }
@@ -182,7 +183,7 @@ func data(b []byte) string {
 	return fmt.Sprintf("%q", b)
 }
 
-// names sorts what the protocol gives in no order.
+// sortedNames decodes and sorts a list whose order the protocol does not specify.
 func names(d *wire.Decoder) []string {
 	all := d.Strings()
 	slices.Sort(all)

@@ -1,5 +1,4 @@
-// Command docs writes what a package of zooctl contains beside the program: a manual
-// page for each command, and the completions of four shells.
+// Command docs generates the man pages and the shell completion scripts that are packaged with zooctl.
 package main
 
 import (
@@ -65,7 +64,7 @@ func pages(c *cobra.Command, files map[string][]byte) {
 	files["man/"+name+".1"] = page(c, name)
 }
 
-// page is a manual page in the macros of man(7).
+// page renders the man page for c using man(7) macros.
 func page(c *cobra.Command, name string) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, ".TH %q 1 \"\" zooctl \"User Commands\"\n", strings.ToUpper(name))
@@ -103,14 +102,14 @@ func page(c *cobra.Command, name string) []byte {
 	}
 	topics := cmd.Topics()
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
-		if topic != "commands" && topic != "exit-codes" { // those are above
+		if topic != "commands" && topic != "exit-codes" { // these topics have their own sections above
 			fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(topic), escape(topics[topic]))
 		}
 	}
 	return b.Bytes()
 }
 
-// listCommands names the page of each command below c.
+// listCommands writes a man page reference for each subcommand of c, recursively.
 func listCommands(b *bytes.Buffer, c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		if sub.Annotations["shell"] == "only" || sub.Hidden {
@@ -121,7 +120,7 @@ func listCommands(b *bytes.Buffer, c *cobra.Command) {
 	}
 }
 
-// escape keeps roff from acting on text.
+// escape escapes roff control characters in s.
 func escape(s string) string {
 	s = strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)
 	lines := strings.Split(s, "\n")

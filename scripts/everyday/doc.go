@@ -1,4 +1,6 @@
-// Package everyday tests that jobs finish: every command that runs a child, with default flags, many
-// processes, and waits and jobs of many seconds. 'make everyday' runs it. ZOOCTL_TEST_PROGRAM names
-// another zooctl to test, such as a release.
+// Package everyday tests that jobs complete under realistic conditions. It exercises every command that runs
+// a child process, with default flags, many processes, and waits and jobs that last many seconds. 'make
+// everyday' runs the tests. Set ZOOCTL_TEST_PROGRAM to test another zooctl executable, such as a release.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package everyday

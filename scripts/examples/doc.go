@@ -1,4 +1,6 @@
-// Package examples holds shell scripts that coordinate machines with zooctl, to be read,
-// copied and changed. Each says at its top what it does. The tests run them; with
-// EXAMPLES_CHAOS=SEED they do so on the servers of 'zooctl cluster run -n 3 --chaos=SEED'.
+// Package examples tests the example shell scripts in this directory, which coordinate machines with zooctl.
+// The scripts are meant to be copied and adapted, and each starts with a description. With
+// EXAMPLES_CHAOS=SEED, the tests run them under 'zooctl cluster run -n 3 --chaos=SEED'.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package examples

@@ -11,7 +11,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// verdict is all that is wrong with a history, one line each.
+// findViolations runs all checks on a history and returns one line per violation.
 func verdict(h []record, faults []span, draw func(string, porcupine.Model, porcupine.LinearizationInfo)) []string {
 	return slices.Concat(
 		checkOrder(h), checkZxids(h), checkSnapshots(h), checkSessions(h), checkWatches(h), checkSequence(h), checkEphemerals(h),
@@ -19,7 +19,7 @@ func verdict(h []record, faults []span, draw func(string, porcupine.Model, porcu
 	)
 }
 
-// keep writes a history that failed, with what the nemesis did, to a directory.
+// saveHistory writes a failing history, its violations and the fault log to dir.
 func keep(dir string, h []record, bad, did []string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -35,17 +35,18 @@ func keep(dir string, h []record, bad, did []string) error {
 	return err
 }
 
-// drawing returns what draws the operations of a znode to a file in dir.
+// visualizer returns a function that writes Porcupine's visualization of a znode's operations to an HTML file
+// in dir.
 func drawing(dir string) func(string, porcupine.Model, porcupine.LinearizationInfo) {
 	return func(path string, m porcupine.Model, info porcupine.LinearizationInfo) {
 		if os.MkdirAll(dir, 0o700) == nil {
 			name := filepath.Join(dir, strings.ReplaceAll(strings.Trim(path, "/"), "/", "-")+".html")
-			_ = porcupine.VisualizePath(m, info, name) // the history itself is kept too
+			_ = porcupine.VisualizePath(m, info, name) // best effort; the history is saved separately
 		}
 	}
 }
 
-// summary says what a history consists of.
+// summary counts a history's records by kind and outcome.
 func summary(h []record) string {
 	count := map[string]int{}
 	for i := range h {

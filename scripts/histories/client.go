@@ -11,25 +11,24 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
-// A client's timeout is between these bounds. After it, the client leaves a paused server for another one.
-// Short timeouts make a client race with its own pending requests.
+// Each request has a random timeout between these bounds, after which the client abandons the connection, for
+// example to a paused server. Short timeouts make a client race with its own pending requests.
 const (
 	minClientTimeout = 50 * time.Millisecond
 	maxClientTimeout = 600 * time.Millisecond
 )
 
-// askedTimeout is the session timeout that clients ask for, the shortest that servers
-// grant.
+// requestedTimeout is the session timeout that clients request. It is the minimum that the servers grant.
 const askedTimeout = 4 * time.Second
 
-// client is one client with one session at a time, which it takes from server to
-// server. It asks for one thing after another and repeats nothing.
+// client has one session at a time, which it moves between servers. It sends requests sequentially and never
+// retries them.
 type client struct {
 	id           int
 	servers      []string
 	rng          *rand.Rand
 	log          *ledger
-	waitsForever bool // waits as long as it takes
+	waitsForever bool // use a one-minute timeout instead of a short random timeout
 
 	session  int64
 	password []byte
@@ -44,7 +43,7 @@ func newClient(id int, servers []string, seed uint64, log *ledger) *client {
 	return &client{id: id, servers: servers, rng: rand.New(rand.NewPCG(seed, uint64(id))), log: log, watched: map[string]bool{}}
 }
 
-// addRecord adds a record with the current time.
+// addRecord fills in the client, session and server of r and adds it to the history.
 func (c *client) addRecord(r record) {
 	r.Client = c.id
 	r.Session = c.session
@@ -52,7 +51,7 @@ func (c *client) addRecord(r record) {
 	c.log.add(r)
 }
 
-// ready connects and opens or resumes the session. It fails when ctx ends.
+// ensureConnected connects to random servers until it has opened or resumed a session, or ctx is cancelled.
 func (c *client) ready(ctx context.Context) error {
 	for c.nc == nil {
 		if err := ctx.Err(); err != nil {
@@ -61,13 +60,13 @@ func (c *client) ready(ctx context.Context) error {
 		c.server = c.servers[c.rng.IntN(len(c.servers))]
 		if c.openSession(ctx) != nil {
 			c.drop()
-			await.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // servers that are down refuse at once
+			await.Pause(ctx, time.Duration(c.rng.IntN(20))*time.Millisecond) // avoid spinning, since a stopped server refuses connections immediately
 		}
 	}
 	return nil
 }
 
-// openSession opens or takes up the session on the server, and its watches.
+// openSession opens or resumes the session on c.server and restores its watches.
 func (c *client) openSession(ctx context.Context) error {
 	nc, err := raw.Dial(ctx, c.server, maxClientTimeout)
 	if err != nil {
@@ -101,7 +100,7 @@ func (c *client) setDeadline() {
 	_ = c.nc.SetDeadline(time.Now().Add(wait))
 }
 
-// rearm sets the watches anew; what has fired comes as events before the answer.
+// rearm restores the watches after a reconnect. Events for missed changes arrive before the reply.
 func (c *client) rearm() error {
 	if len(c.watched) == 0 {
 		return nil
@@ -114,7 +113,7 @@ func (c *client) rearm() error {
 	return err
 }
 
-// forget lets go of the session.
+// forget discards the session state without closing the session.
 func (c *client) forget() {
 	c.session = 0
 	c.password = nil
@@ -122,17 +121,17 @@ func (c *client) forget() {
 	clear(c.watched)
 }
 
-// drop ends the connection, not the session.
+// drop closes the connection but keeps the session.
 func (c *client) drop() {
 	if c.nc != nil {
-		_ = c.nc.Close() // whatever was on it is lost
+		_ = c.nc.Close() // requests in flight are abandoned
 		c.nc = nil
 	}
 }
 
 type reply = raw.Reply
 
-// call sends one request and waits for its answer. Without one the connection is over.
+// call sends a request and waits for its reply. It drops the connection if it returns an error.
 func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 	c.setDeadline()
 	r, err := c.nc.Call(op, body, c.fired)
@@ -147,7 +146,7 @@ func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 	return r, nil
 }
 
-// fired notes the event of a watch.
+// onWatchEvent records a watch event.
 func (c *client) fired(r reply) error {
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)

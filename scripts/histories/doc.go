@@ -1,25 +1,26 @@
-// Package histories records what concurrent clients of an ensemble do and see while
-// its servers are killed, paused, cut off and restarted, and checks afterwards that
-// all of it is what ZooKeeper promises:
+// Package histories is a Jepsen-style consistency test. It records the operations of concurrent clients while
+// servers are killed, paused, partitioned and restarted, and then checks the history against ZooKeeper's
+// guarantees:
 //
-//   - Writes, and reads after a sync, are linearizable: of each znode, by porcupine;
-//     of all znodes together, by their zxids. What was acknowledged is there at the end,
-//     on every server.
-//   - Any read shows the tree as it was at the zxid in its reply. In a session that zxid
-//     never goes back, whatever servers the session moves between.
-//   - What a client was not told the outcome of takes effect before its session is taken
-//     up again, or never.
-//   - Names of sequential znodes are unique and grow with real time.
-//   - The ephemeral znode of a session that lives is there, that of one that has ended
-//     is not, and a session does not end before its time.
-//   - The event of a watch comes before any reply that shows the change.
+//   - Writes, and reads after a sync, are linearizable. Porcupine checks this per znode, and zxid order
+//     checks it across znodes. No server has lost an acknowledged write at the end.
+//   - Every read reflects the tree at the zxid in its reply. That zxid never decreases within a session, even
+//     if the session moves between servers.
+//   - A write with an unknown outcome takes effect before its session is resumed, or never.
+//   - Sequence numbers are unique and increase in real-time order.
+//   - An ephemeral znode exists while its session is alive, and not afterwards. A session does not expire
+//     before its timeout.
+//   - A watch event arrives before any reply that reflects the change.
 //
-// A history is a list of records that anyone may check: the checks know nothing of the
-// clients or servers that made it. Doctored histories in the tests show that each of
-// them finds what it is for.
+// A history is a plain list of records, so the checks are independent of the clients and servers that
+// produced it. Tests with deliberately corrupted histories verify that each check detects its violation.
 //
-// The tests obey HISTORY_SECONDS (how long to record, 4 by default), HISTORY_SEED (of
-// the clients' and the nemesis's choices; the course of events depends on the machine as
-// well), HISTORY_KILLS (how often the campaign kills) and HISTORY_DIR (where the history
-// that fails is written, with porcupine's drawing of it).
+// The tests read these environment variables:
+//
+//   - HISTORY_SECONDS: how long to record (default 4).
+//   - HISTORY_SEED: the seed for operations and faults. Timing also affects the outcome.
+//   - HISTORY_KILLS: the number of kills in the test that only kills servers.
+//   - HISTORY_DIR: where to save a failing history and its Porcupine visualization.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package histories

@@ -8,10 +8,11 @@ import (
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
-// faultGenerator draws one kind of fault for an ensemble of a size.
+// faultGenerator generates a random fault of one kind for an ensemble of the given size.
 type faultGenerator func(rng *rand.Rand, size int) chaos.Fault
 
-// on returns a harm for one of the selectors. "any" is a server by its number.
+// faultOn returns a generator that applies f to a randomly chosen selector. The selector "any" means a random
+// server.
 func on(f chaos.Fault, selectors ...string) faultGenerator {
 	return func(rng *rand.Rand, size int) chaos.Fault {
 		selector := chaos.Pick(rng, selectors)
@@ -22,21 +23,21 @@ func on(f chaos.Fault, selectors ...string) faultGenerator {
 	}
 }
 
-// kills returns every way to kill: one server, a leader, two, most, all.
+// kills returns generators that kill one server, the leader, a minority, a majority or all servers.
 func kills() []faultGenerator {
 	kill := chaos.Fault{Kind: chaos.Kill}
 	return []faultGenerator{on(kill, "any"), on(kill, "leader"), on(kill, "minority"), on(kill, "majority"), on(kill, "all")}
 }
 
-// killing is the mix that only kills.
+// killMix returns a fault mix that only kills servers.
 func killing(size int) chaos.Mix { return mixOf(size, kills()) }
 
-// everything is the mix of all kinds of faults, also on a majority.
+// fullMix returns a mix of all kinds of faults, including faults that affect a majority.
 func everything(size int) chaos.Mix {
 	return mixOf(size, append(kills(),
 		on(chaos.Fault{Kind: chaos.Restart}, "any", "leader", "minority"),
 		on(chaos.Fault{Kind: chaos.Pause}, "any", "leader", "followers", "majority"),
-		on(chaos.Fault{Kind: chaos.Pause}, "any"), // again: it leaves the most under way
+		on(chaos.Fault{Kind: chaos.Pause}, "any"), // extra weight, because pauses leave the most requests in flight
 		on(chaos.Fault{Kind: chaos.Isolate}, "any", "leader", "followers"),
 		on(chaos.Fault{Kind: chaos.Isolate, OneWay: true}, "any", "leader"),
 		partition,
@@ -52,7 +53,7 @@ func partition(rng *rand.Rand, size int) chaos.Fault {
 	return f
 }
 
-// mixOf draws rounds of one or two faults.
+// mixOf returns a mix whose rounds have one or two random faults.
 func mixOf(size int, harms []faultGenerator) chaos.Mix {
 	return func(rng *rand.Rand, _ int) chaos.Round {
 		round := chaos.Round{HealFirst: rng.IntN(2) == 0, Rest: faultDuration(rng)}

@@ -10,14 +10,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// znode is the state of one znode: what porcupine's model is in.
+// znode is the state of one znode in the Porcupine model.
 type znode struct {
 	exists  bool
 	version int32
 	value   string
 }
 
-// refusal is why a write to the znode would be refused, or 0.
+// expectedCode returns the result code that operation r must get in state z.
 func (z znode) refusal(r *record) wire.Code {
 	switch {
 	case r.Kind == create && z.exists:
@@ -32,7 +32,7 @@ func (z znode) refusal(r *record) wire.Code {
 	return wire.CodeOK
 }
 
-// after is the state when a write that is not refused has been applied.
+// after returns the state after the successful write r.
 func (z znode) after(r *record) znode {
 	switch r.Kind {
 	case create:
@@ -45,7 +45,7 @@ func (z znode) after(r *record) znode {
 	return z
 }
 
-// steps returns the states in which the znode may be after r, none if r cannot be.
+// nextStates returns the possible states after r, or nil if the result of r is impossible in state z.
 func (z znode) steps(r *record) []any {
 	code := z.refusal(r)
 	switch {
@@ -71,13 +71,13 @@ func (z znode) steps(r *record) []any {
 	return []any{next}
 }
 
-// model is a znode that does not exist at first.
+// model returns the Porcupine model of a single znode that initially does not exist.
 func model() porcupine.Model {
 	m := porcupine.NondeterministicModel{
 		Init: func() []any { return []any{znode{}} },
 		Step: func(state, input, _ any) []any {
-			z, _ := state.(znode)   // it is one: see Init and steps
-			r, _ := input.(*record) // and so is this: see operations
+			z, _ := state.(znode)   // Init and nextStates return only znode values
+			r, _ := input.(*record) // operations sets every Input to a *record
 			return z.steps(r)
 		},
 		DescribeOperation: func(input, _ any) string {
@@ -89,12 +89,12 @@ func model() porcupine.Model {
 	return m.ToModel()
 }
 
-// linearizable are the kinds that are linearizable for each znode.
+// linearizable reports whether r takes part in the per-znode linearizability check.
 func linearizable(r *record) bool {
 	return slices.Contains([]kind{create, set, remove, check, read}, r.Kind)
 }
 
-// operations returns those of each znode as porcupine wants them.
+// operations converts a history to Porcupine operations, grouped by znode path.
 func operations(h []record) map[string][]porcupine.Operation {
 	all := map[string][]porcupine.Operation{}
 	for _, r := range byCall(h, linearizable) {
@@ -103,11 +103,10 @@ func operations(h []record) map[string][]porcupine.Operation {
 	return all
 }
 
-// checkTimeout bounds porcupine for one znode. What takes longer counts as a failure.
+// checkTimeout limits Porcupine's search for one znode. A timeout counts as a failure.
 const checkTimeout = time.Minute
 
-// checkZnodes finds znodes whose operations are not linearizable. draw gets the drawing
-// of each.
+// checkZnodes finds znodes whose operations are not linearizable, and calls draw for each.
 func checkZnodes(h []record, draw func(path string, m porcupine.Model, info porcupine.LinearizationInfo)) []string {
 	var bad []string
 	m := model()

@@ -11,15 +11,15 @@ import (
 	"github.com/zooctl/zooctl/localcluster/chaos"
 )
 
-// nemesis plays a schedule of faults, and keeps what the checks need to know of it.
+// nemesis injects a schedule of faults, like Jepsen's nemesis, and records them for the checks.
 type nemesis struct {
 	cluster  *localcluster.Cluster
 	schedule iter.Seq[chaos.Round]
 	log      *ledger
-	done     []string // what it did, with the time
+	done     []string // timestamped log of its actions
 	faults   []span   // from the start of each fault until it is healed
-	kills    int      // how often it has killed
-	killed   int      // and how many servers in all
+	kills    int      // number of kill faults
+	killed   int      // total number of servers killed
 }
 
 // run injects faults until enough returns true or deadline ends, and then heals all of them. A server that does
@@ -48,7 +48,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 	return nil
 }
 
-// inject puts a fault in force, and counts the servers that it kills.
+// inject applies a fault and updates the kill counters.
 func (n *nemesis) inject(ctx context.Context, f chaos.Fault) error {
 	if f.Kind != chaos.Kill {
 		_, err := chaos.Inject(ctx, n.cluster, f)

@@ -9,11 +9,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// acknowledged reports whether the record is of a write that was done.
+// acknowledged reports whether r is a write that is known to have succeeded.
 func acknowledged(r *record) bool { return r.writes() && r.Outcome == done }
 
-// floors calls f for each of the records rs, in order of their call, with the highest
-// zxid of those writes that had been acknowledged before.
+// forEachWithFloor calls f for each record in rs, which must be sorted by call time. floor is the write with
+// the highest zxid among those acknowledged before r was called, or a zero record.
 func floors(writes, rs []*record, f func(r, floor *record)) {
 	acked := slices.Clone(writes)
 	slices.SortStableFunc(acked, func(a, b *record) int { return cmp.Compare(a.Return, b.Return) })
@@ -29,15 +29,14 @@ func floors(writes, rs []*record, f func(r, floor *record)) {
 	}
 }
 
-// checkOrder finds writes, and reads after a sync, whose zxids are not in the order of
-// real time; and connections on which something is older than what was acknowledged
-// before they were asked for.
+// checkOrder finds writes and synced reads whose zxids violate real-time order. It also finds replies that
+// are older than a write acknowledged before their connection was requested.
 func checkOrder(h []record) []string {
 	var bad []string
 	ordered := byCall(h, func(r *record) bool {
 		return acknowledged(r) || ((r.Kind == read || r.Kind == list) && r.Outcome != unknown) || r.Kind == connect
 	})
-	asked := map[*record]*record{} // connections, and what had been acknowledged
+	asked := map[*record]*record{} // for each connect record, the last write acknowledged before it
 	floors(byCall(h, acknowledged), ordered, func(r, floor *record) {
 		switch {
 		case r.Kind == connect:
@@ -60,7 +59,7 @@ func checkOrder(h []record) []string {
 	return bad
 }
 
-// String is a record in a line.
+// String formats the record as one line.
 func (r *record) String() string {
 	return fmt.Sprintf("%s %s by client %d at %v to %v through %s (%s%s value %q version %d, zxid 0x%x mzxid 0x%x)", r.Kind, r.Path, r.Client,
 		r.Call.Round(time.Microsecond), r.Return.Round(time.Microsecond), r.Server, r.Outcome, codeText(r.Code), r.Value, r.Version, r.Zxid, r.Mzxid)
@@ -77,11 +76,11 @@ func codeText(c wire.Code) string {
 type effect struct {
 	zxid   int64
 	by     *record
-	exists bool // afterwards
+	exists bool // whether the znode exists after the write
 }
 
-// effects returns what is known to have become of each znode, by zxid: writes that were
-// acknowledged, and those that some client has seen the result of.
+// effects returns the writes known to have been applied to each znode, sorted by zxid. A write is known if it
+// was acknowledged or a client read its value. bad lists the reads that contradict the writes.
 func effects(h []record) (known map[string][]effect, bad []string) {
 	wrote := map[string]*record{} // by path and value
 	known = map[string][]effect{}
@@ -159,8 +158,7 @@ func checkSnapshots(h []record) []string {
 	return bad
 }
 
-// checkZxids finds writes that were acknowledged with one zxid though no multi holds
-// both.
+// checkZxids finds acknowledged writes that share a zxid but are not part of the same multi.
 func checkZxids(h []record) []string {
 	var bad []string
 	by := map[int64]*record{}

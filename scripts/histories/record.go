@@ -15,65 +15,65 @@ import (
 // kind is the type of a record.
 type kind string
 
-// The kinds. A multi is several records, one for each znode, with one call and return.
+// Record kinds. A multi produces one record per znode, all with the same call time.
 const (
 	create  kind = "create"
 	set     kind = "set"
 	remove  kind = "delete"
-	check   kind = "check" // of a version, in a multi
-	next    kind = "next"  // a sequential znode; Value is its name
-	hold    kind = "hold"  // an ephemeral znode
+	check   kind = "check" // a version check in a multi
+	next    kind = "next"  // creates a sequential znode; Value is its path
+	hold    kind = "hold"  // creates an ephemeral znode
 	get     kind = "get"   // a read that may be stale
 	read    kind = "read"  // a read after a sync
-	list    kind = "list"  // the children, after a sync
+	list    kind = "list"  // getChildren after a sync
 	event   kind = "event"
 	connect kind = "connect" // a new connection, and perhaps a new session
-	expired kind = "expired" // the client was told so
-	closed  kind = "closed"  // the client has ended its session
+	expired kind = "expired" // the client learned that its session expired
+	closed  kind = "closed"  // the client closed its session
 )
 
-// outcome is what a client knows of an operation.
+// outcome is the result of an operation as the client knows it.
 type outcome string
 
 const (
 	done    outcome = "ok"
 	refused outcome = "refused" // it had no effect
-	unknown outcome = "unknown" // it may have had, or may have one later
+	unknown outcome = "unknown" // it may have been applied, or may be applied later
 )
 
-// record is one thing that a client did or saw. Those of a client are in order.
+// record is one operation or event of a client. Each client's records are in chronological order.
 type record struct {
 	Client  int           `json:"client"`
 	Session int64         `json:"session"`
 	Server  string        `json:"server"`
 	Kind    kind          `json:"kind"`
 	Path    string        `json:"path,omitempty"`
-	Value   string        `json:"value,omitempty"`   // written, or found
-	Version int32         `json:"version"`           // that a write wants (-1: any), or that was found or made
-	Watch   bool          `json:"watch,omitempty"`   // a get that leaves a watch
-	Call    time.Duration `json:"call"`              // when it was asked for, on a clock that all clients share
-	Return  time.Duration `json:"return"`            // when the answer was there; never, for some of unknown outcome
-	Outcome outcome       `json:"outcome,omitempty"` // of an operation
-	Code    wire.Code     `json:"code,omitempty"`    // why it was refused
+	Value   string        `json:"value,omitempty"`   // value written or read
+	Version int32         `json:"version"`           // expected version of a write (-1 for any), or the version read
+	Watch   bool          `json:"watch,omitempty"`   // the get sets a watch
+	Call    time.Duration `json:"call"`              // invocation time, on a clock that all clients share
+	Return  time.Duration `json:"return"`            // reply time; for unknown outcomes see boundUnknownOutcomes
+	Outcome outcome       `json:"outcome,omitempty"` // set only for operations
+	Code    wire.Code     `json:"code,omitempty"`    // error code, if rejected
 	Zxid    int64         `json:"zxid,omitempty"`    // in the header of the reply
-	Mzxid   int64         `json:"mzxid,omitempty"`   // of the znode found
-	Made    int32         `json:"made,omitempty"`    // the version that a set made
+	Mzxid   int64         `json:"mzxid,omitempty"`   // from the znode's Stat
+	Made    int32         `json:"made,omitempty"`    // new version after a set
 	Names   []string      `json:"names,omitempty"`   // children found
-	Timeout time.Duration `json:"timeout,omitempty"` // that a session was granted
+	Timeout time.Duration `json:"timeout,omitempty"` // negotiated session timeout
 }
 
 // never is later than every time.
 const never = time.Duration(math.MaxInt64)
 
-// writes reports whether the record is of an operation that changes something.
+// writes reports whether r is a write.
 func (r *record) writes() bool {
 	return slices.Contains([]kind{create, set, remove, next, hold}, r.Kind)
 }
 
-// found reports whether the record shows a znode, or that there is none.
+// isReadResult reports whether r is a read that returned either data or an error such as NoNode.
 func (r *record) found() bool { return (r.Kind == get || r.Kind == read) && r.Outcome != unknown }
 
-// ledger gathers the records of all clients.
+// recorder collects the records of all clients.
 type ledger struct {
 	began time.Time
 	mu    sync.Mutex
@@ -88,8 +88,7 @@ func (l *ledger) add(r ...record) {
 	l.all = append(l.all, r...)
 }
 
-// history returns what was recorded, with the end of each operation of unknown outcome
-// as far as it is known.
+// history returns a copy of the records, with return times set by boundUnknownOutcomes.
 func (l *ledger) history() []record {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -98,8 +97,9 @@ func (l *ledger) history() []record {
 	return h
 }
 
-// boundUnknownOutcomes bounds operations of unknown outcome: they have had their effect when their
-// session is taken up again, or is known to have ended.
+// boundUnknownOutcomes sets the return time of each operation with an unknown outcome. Such an operation
+// cannot take effect after its session is resumed or reported as expired. If neither happens, its return time
+// is never.
 func boundUnknownOutcomes(h []record) {
 	for _, mine := range byClient(h) {
 		until := map[int64]time.Duration{}
@@ -126,7 +126,7 @@ func byClient(h []record) map[int][]*record {
 	return m
 }
 
-// byCall returns the records that fit, by the time at which they were asked for.
+// byCall returns the records that satisfy fits, sorted by call time.
 func byCall(h []record, fits func(*record) bool) []*record {
 	var some []*record
 	for i := range h {
@@ -138,7 +138,7 @@ func byCall(h []record, fits func(*record) bool) []*record {
 	return some
 }
 
-// write writes a history, a record a line.
+// write writes a history as JSON Lines.
 func write(w io.Writer, h []record) error {
 	enc := json.NewEncoder(w)
 	for i := range h {

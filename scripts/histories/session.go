@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// checkSessions finds replies that are older than an earlier one of their session,
-// whatever connections and servers they came by.
+// checkSessions finds replies whose zxid is lower than that of an earlier reply in the same session, on any
+// connection or server.
 func checkSessions(h []record) []string {
 	var bad []string
 	for _, mine := range byClient(h) {
@@ -44,7 +44,7 @@ func checkWatches(h []record) []string {
 			case r.Kind == event:
 				delete(armed, r.Path)
 			case w != nil && w.Session != r.Session:
-				delete(armed, r.Path) // it went with its session
+				delete(armed, r.Path) // the watch belonged to an earlier session
 			case w != nil && changes(r, w):
 				bad = append(bad, fmt.Sprintf("watch: %v came before the event that %v waits for", r, w))
 				delete(armed, r.Path)
@@ -57,7 +57,7 @@ func checkWatches(h []record) []string {
 	return bad
 }
 
-// changes reports whether r shows that the znode is another than the one that w read.
+// showsChange reports whether r reveals that the znode has changed since the read w.
 func changes(r, w *record) bool {
 	if r.found() {
 		return r.Code == wire.CodeNoNode || r.Mzxid > w.Mzxid
@@ -65,8 +65,8 @@ func changes(r, w *record) bool {
 	return acknowledged(r) && (r.Kind == set || r.Kind == create || r.Kind == remove)
 }
 
-// checkSequence finds names of sequential znodes that were given twice, or do not grow
-// with real time, or are missing at the end.
+// checkSequence finds sequential znodes that have duplicate numbers, violate real-time order, or are missing
+// from a later listing.
 func checkSequence(h []record) []string {
 	var bad []string
 	named := byCall(h, func(r *record) bool { return r.Kind == next && r.Outcome == done })
@@ -106,7 +106,7 @@ func checkSequence(h []record) []string {
 	return bad
 }
 
-// life is the known lifetime of a session: alive from born to seen, and dead from gone on.
+// lifetime bounds when a session ended. It was alive at lastAlive, and closed or expired by deadBy.
 type life struct {
 	seen, gone time.Duration
 }
@@ -132,8 +132,8 @@ func lives(h []record) map[int64]life {
 	return all
 }
 
-// checkEphemerals finds ephemeral znodes that were missing while their session was alive,
-// or there after it had ended.
+// checkEphemerals finds ephemeral znodes that were missing while their session was alive, or present after it
+// was closed or expired.
 func checkEphemerals(h []record) []string {
 	var bad []string
 	held := byCall(h, func(r *record) bool { return r.Kind == hold })
@@ -166,11 +166,11 @@ func checkEphemerals(h []record) []string {
 // span is an interval of time.
 type span struct{ from, to time.Duration }
 
-// relayTime is how long a server may take to pass on that it has heard from a session.
+// relayTime is how long a server may take to report a session's activity to the leader.
 const relayTime = time.Second
 
-// checkExpiry finds sessions that ended before their time: earlier than their timeout
-// after the server heard of them, where no fault kept it from passing that on.
+// checkExpiry finds sessions that expired less than one session timeout after a request. It ignores requests
+// near a fault, which may have kept the server from reporting them to the leader.
 func checkExpiry(h []record, faults []span) []string {
 	var bad []string
 	calm := func(from, to time.Duration) bool {

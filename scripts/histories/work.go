@@ -16,14 +16,14 @@ const (
 	keys     = 5
 	sequence = "/s"
 	sessions = "/e"
-	twins    = "/t" // two znodes that are written by one multi, and so hold the same
+	twins    = "/t" // prefix of two znodes that one multi sets to the same value
 	maxBytes = 40_000
 )
 
 func key(root string, i int) string  { return fmt.Sprintf("%s/k%d", root, i) }
 func twin(root string, i int) string { return fmt.Sprintf("%s%s%d", root, twins, i) }
 
-// work runs random operations until ctx ends.
+// worker is a client that runs random operations.
 type work struct {
 	*client
 
@@ -71,19 +71,19 @@ func (w *work) randomOperation(ctx context.Context) {
 	case p < 97.5:
 		w.create(hold, fmt.Sprintf("%s%s/%d-%d", w.root, sessions, w.id, w.n), wire.FlagEphemeral)
 	case p < 99.3:
-		w.drop() // and take the session elsewhere
+		w.drop() // resume the session on a random server
 	case p < 99.4:
-		w.drop() // and stay away, perhaps for too long
+		w.drop() // stay disconnected, possibly until the session expires
 		await.Pause(ctx, askedTimeout/2+time.Duration(w.rng.Int64N(int64(askedTimeout))))
 	case p < 99.7:
 		w.close()
 	default:
-		w.drop() // and leave the session to its end
+		w.drop() // abandon the session and let it expire
 		w.forget()
 	}
 }
 
-// alive does f if the connection is still there.
+// ifConnected calls f if the connection is still open.
 func (w *work) alive(f func()) {
 	if w.nc != nil {
 		f()
@@ -116,15 +116,15 @@ func valueOf(data []byte) string {
 	return value
 }
 
-// end completes the record of an operation by its reply, if one came, and adds it. It
-// tells whether the operation was done.
+// finish completes r from the reply or error, and adds it to the history. It reports whether the operation
+// succeeded.
 func (w *work) end(r record, got reply, err error) bool {
 	r.Return = w.log.now()
 	r.Zxid = got.Zxid
 	r.Code = got.Err
 	switch {
 	case err != nil && !r.writes():
-		return false // it has shown nothing
+		return false // a read without a reply reveals nothing
 	case err != nil:
 		r.Outcome = unknown
 	case got.Err != wire.CodeOK:
@@ -166,7 +166,7 @@ func (w *work) remove(path string, version int32) {
 	w.end(r, got, err)
 }
 
-// get reads a znode as the server has it.
+// get reads a znode without a sync, so the result may be stale.
 func (w *work) get(path string, watch bool) (record, bool) {
 	return w.getAndRecord(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
 }
@@ -212,7 +212,7 @@ func (w *work) list(path string) (record, bool) {
 	return r, w.end(r, got, err)
 }
 
-// both writes the twins.
+// setTwins sets both twin znodes to the same value in one multi.
 func (w *work) both() {
 	value, call := w.uniqueValue(), w.log.now()
 	var m wire.MultiRequest
@@ -224,7 +224,7 @@ func (w *work) both() {
 	w.multi(&m, rs)
 }
 
-// checked writes one znode if another has the version that was just seen.
+// checkAndSet reads a, and then sets b in a multi that checks that a's version is unchanged.
 func (w *work) checked(a, b string) {
 	seen, ok := w.get(a, false)
 	if !ok || a == b {
@@ -237,7 +237,7 @@ func (w *work) checked(a, b string) {
 	}}, []record{{Kind: check, Path: a, Version: seen.Version, Call: r.Call}, r})
 }
 
-// multi sends a multi, whose operations are the records.
+// multi sends m and records its results. rs has one record per operation.
 func (w *work) multi(m *wire.MultiRequest, rs []record) {
 	got, err := w.call(wire.OpMulti, m)
 	if err != nil {
@@ -265,7 +265,7 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 	}
 }
 
-// close ends the session.
+// close closes the session.
 func (w *work) close() {
 	r := record{Kind: closed, Call: w.log.now()}
 	got, err := w.call(wire.OpCloseSession, nil)

@@ -1,18 +1,21 @@
-// Package peers shows that other clients see the same on the embedded ensemble as on
-// Apache ZooKeeper. Each peer is a program that does what programs do with ZooKeeper,
-// through one client library, and prints a line for each operation:
+// Package peers tests that third-party clients get the same results from the embedded ensemble as from Apache
+// ZooKeeper. Each peer is a program that performs typical operations through one client library and prints
+// one line per operation:
 //
 //   - kazoo, in Python, with its recipes
 //   - gozk, in Go, with go-zookeeper
 //   - node, in JavaScript, with node-zookeeper-client
 //   - curator, in Java, with Apache Curator and its recipes
-//   - zkcli, a file of commands for Apache's own zkCli
+//   - zkcli, a command file for Apache's zkCli
 //
-// The test runs them on both engines, and compares the transcripts with those in testdata, which come from
-// Apache ZooKeeper. Zxids and session ids are replaced by their rank; everything else must be equal.
+// The test runs them on both engines and compares their output with the transcripts in testdata, which were
+// recorded with Apache ZooKeeper. Zxids and session IDs are replaced by their rank; everything else must be
+// equal.
 //
-// Besides, kazoo and Curator share queues with zooctl's own recipes, in queues.
+// The programs in the queues directory check that kazoo and Curator can share queues with zooctl.
 //
-// With Go alone, the Go peer runs on the embedded ensemble. The others need Python,
-// Node.js, Java and Apache ZooKeeper; ZOOCTL_TEST_APACHE=required says that these are there.
+// The Go peer runs on the embedded ensemble with only Go installed. The other tests need Python, Node.js,
+// Java and Apache ZooKeeper. Set ZOOCTL_TEST_APACHE=required where these are installed.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package peers

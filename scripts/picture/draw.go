@@ -14,7 +14,7 @@ import (
 	"github.com/charmbracelet/x/vt"
 )
 
-// The size of a character, in units of the picture.
+// The size of a character cell, in SVG units.
 const (
 	charWidth  = 8.4
 	charHeight = 18
@@ -25,7 +25,7 @@ const (
 	ink   = "#d5dae2"
 )
 
-// draw makes a picture of the screen.
+// draw renders the screen as SVG.
 func draw(screen *vt.SafeEmulator) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%d" font-family="ui-monospace,Menlo,Consolas,monospace" font-size="14">`+"\n",
@@ -82,7 +82,7 @@ var basic = []string{
 	"#6b7482", "#ff8a93", "#b5e08f", "#f0cf8e", "#86c6ff", "#dba1f0", "#6fd3e0", "#ffffff",
 }
 
-// colour is a colour of the terminal in the notation of the web.
+// colour converts a terminal colour to CSS notation. It returns usual if c is nil.
 func colour(c color.Color, usual string) string {
 	switch c := c.(type) {
 	case nil:

@@ -1,7 +1,7 @@
 //go:build linux || darwin
 
-// Command picture records the picture in the README: it runs zooctl demo on a terminal, types
-// what a newcomer would type, and draws what that terminal shows at the end.
+// Command picture generates the README's screenshot. It runs 'zooctl demo' in a terminal emulator, types a
+// few introductory commands and renders the final screen as SVG.
 package main
 
 import (
@@ -24,10 +24,10 @@ const (
 	rows    = 15
 )
 
-// step is what is typed once a regular expression matches on the screen.
+// step types keys once the screen matches the regular expression wait.
 type step struct{ wait, keys string }
 
-// script leads the terminal to the picture.
+// script lists the steps that produce the screenshot.
 var script = []step{
 	{"demo /> ", "get --field .db /shop/config\r"},
 	{"5432", "status\r"},
@@ -63,7 +63,7 @@ func write(file string) (err error) {
 	return os.WriteFile(file, svg, 0o644)
 }
 
-// record runs the program exe with the home folder dir, and returns the picture.
+// record runs exe with dir as its home directory, and returns the screenshot.
 func record(exe, dir string) ([]byte, error) {
 	cmd := exec.Command(exe, "demo")
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "TERM=xterm-256color", "NO_COLOR=")
@@ -73,15 +73,15 @@ func record(exe, dir string) ([]byte, error) {
 	}
 	defer master.Close()
 	screen := vt.NewSafeEmulator(columns, rows)
-	defer func() { _ = screen.Close() }() // all is drawn
-	go func() {                           // ends with the emulator; what it says answers the questions of programs
+	defer func() { _ = screen.Close() }() // the screenshot is already rendered
+	go func() {                           // forward the emulator's replies to terminal queries until it is closed
 		_, _ = io.Copy(master, screen)
 	}()
-	go func() { // ends with the terminal
+	go func() { // exits when the terminal is closed
 		b := make([]byte, 4096)
 		for {
 			n, err := master.Read(b)
-			_, _ = screen.Write(b[:n]) // it takes all
+			_, _ = screen.Write(b[:n]) // the emulator accepts any input
 			if err != nil {
 				return
 			}
@@ -89,13 +89,13 @@ func record(exe, dir string) ([]byte, error) {
 	}()
 	err = typeAll(screen, master)
 	svg := draw(screen)
-	_, _ = master.WriteString("\x03\x04") // clear the line and leave
+	_, _ = master.WriteString("\x03\x04") // Ctrl-C clears the line and Ctrl-D exits
 	timer := time.AfterFunc(30*time.Second, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
 	return svg, errors.Join(err, cmd.Wait())
 }
 
-// typeAll types the script, each key when the last has been shown.
+// typeAll runs the steps of script, waiting for the expected output before each.
 func typeAll(screen *vt.SafeEmulator, master *os.File) error {
 	typed := ""
 	for _, step := range script {
@@ -130,8 +130,7 @@ func until(screen *vt.SafeEmulator, f func(text string) bool) error {
 	return fmt.Errorf("it never came; the screen shows:\n%s", strings.Join(lines(screen), "\n"))
 }
 
-// lines is the text of the screen without the blanks at the ends, but for the one
-// after a prompt.
+// lines returns the screen's lines without trailing spaces, except for the space after a prompt.
 func lines(screen *vt.SafeEmulator) []string {
 	all := strings.Split(screen.String(), "\n")
 	for i, line := range all {

@@ -1,4 +1,6 @@
-// Package platforms tests the whole program where systems differ. Its tests need no other program, so they run on
-// Linux, macOS and Windows alike. The scripts here run the last two on Linux, and choose these tests by the prefix
-// TestSystem.
+// Package platforms contains end-to-end tests of behaviour that depends on the operating system. The tests
+// need no external programs, so they run on Linux, macOS and Windows. The shell scripts in this directory
+// emulate macOS and Windows on Linux, and select these tests by the prefix TestSystem.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package platforms

@@ -5,28 +5,33 @@
 #   macos.sh test ARG…       scripts/ci/gotest ARG…, with a TMPDIR like a Mac's and without Linux's own programs
 #   macos.sh overlay         print the name of the file for 'go … -overlay'
 #
-# It needs Go alone and changes no source file. The first build compiles the standard library anew.
+# It needs only Go and modifies no source files. The first build recompiles the standard library.
 #
-# From zooctl it takes the files that 'GOOS=darwin go list' names, tests included. In them runtime.GOOS is
-# "darwin" and /proc does not exist. So there is no subreaper, no signal at the parent's death and no pidfd.
+# It compiles the files that 'GOOS=darwin go list' selects, including tests. In those files runtime.GOOS is
+# "darwin" and /proc does not exist, so there is no subreaper, parent-death signal or pidfd.
 #
-# Of the system it imitates these differences, which come from the sources of Go and of Apple's kernel (XNU):
+# It emulates these macOS behaviours, taken from the sources of Go and of Apple's kernel (XNU):
 #   poll  poll(2) ignores a descriptor with no events asked for, and does not report the end of a named pipe.
 #         It refuses /dev/tty.
 #   bind  With SO_REUSEADDR, 127.0.0.1:P can be bound while another socket listens on 0.0.0.0:P, and the other
 #         way round. Linux allows that only if the other socket has SO_REUSEPORT, so a test must set that.
 #         Of 127.0.0.0/8 only 127.0.0.1 can be bound.
-#   and always: a port that is bound and does not listen leaves connections unanswered; fstat(2) of a pipe gives
-#   the unread bytes while it has a reader; Go does not poll a named pipe, so Close and deadlines do not end a read or write of one; the
-#   path of a Unix socket has at most 103 bytes; WaitStatus.Stopped is false for SIGSTOP; unix.Kill of a group
-#   that has only zombies fails with EPERM; os.ReadDir of /dev/fd fails; a server has stopped when SIGSTOP is sent.
-# MACOS_STANDIN_WITHOUT=poll,bind turns the first two off at run time, to show which one a failure comes from.
+# It also always emulates the following:
+#   - Connections to a port that is bound but not listening get no answer.
+#   - fstat(2) on a pipe returns the number of unread bytes while the pipe has a reader.
+#   - Go does not poll named pipes, so Close and deadlines do not interrupt their reads and writes.
+#   - A Unix socket path is limited to 103 bytes.
+#   - WaitStatus.Stopped is false for SIGSTOP.
+#   - unix.Kill fails with EPERM for a process group that contains only zombies.
+#   - os.ReadDir fails on /dev/fd.
+#   - A server has already stopped when the call that sends SIGSTOP returns.
+# MACOS_STANDIN_WITHOUT=poll,bind disables those two at run time, to find out which causes a failure.
 # Supervisors, servers and test scripts do not inherit that variable.
 #
-# MACOS_STANDIN_BASH names a bash 3.2, which the tests then get as bash and as sh.
+# Set MACOS_STANDIN_BASH to the path of bash 3.2 to make the tests use it as bash and sh.
 #
-# It does not imitate: terminals, signals, kqueue, the file system (case, F_FULLFSYNC), the flags of BSD's tools.
-# Code that calls what only darwin has needs a line in 'translate' below.
+# It does not emulate terminals, signals, kqueue, the file system (case, F_FULLFSYNC) or BSD tool flags. Code that
+# uses a darwin-only API needs a rule in 'translate' below.
 set -euo pipefail
 cache=${MACOS_STANDIN_CACHE:-$PWD/.cache/macos-standin}
 parts=$PWD/scripts/platforms/testdata
@@ -46,7 +51,7 @@ files() {
 # The calls that testdata/standin.go imitates.
 imitated='unix\.(Poll|Fstat|Bind|Kill|SysctlKinfoProcSlice)\(|return p\.Signal\(syscall\.SIGSTOP\)'
 
-# translate FILE prints FILE as Linux must see it. Line numbers stay.
+# translate FILE prints FILE rewritten to compile on Linux. It preserves line numbers.
 translate() {
   local calls=
   if grep -qE "$imitated" "$1"; then
@@ -65,7 +70,7 @@ translate() {
   if grep -q 'runtime\.GOOS' "$1"; then echo 'var _ = runtime.GOOS'; fi
 }
 
-# put NAME makes stdin the content of the file NAME; drop NAME hides that file.
+# put NAME prints an overlay entry that replaces the file NAME with stdin. drop NAME hides the file.
 put() {
   local copy=$cache/files/${1//\//%}
   cat >"$copy.$$" && mv "$copy.$$" "$copy"
@@ -73,7 +78,7 @@ put() {
 }
 drop() { printf '"%s": "",\n' "$1"; }
 
-# change NAME SCRIPT edits a file of the standard library, and fails if this version of Go has no such place.
+# change NAME SCRIPT patches a standard library file with sed. It fails if SCRIPT changes nothing.
 change() {
   ! sed "$2" "$goroot/src/$1" | cmp -s - "$goroot/src/$1" || die "$1 of $(go env GOVERSION) is not as expected"
   sed "$2" "$goroot/src/$1" | put "$goroot/src/$1"
@@ -123,7 +128,7 @@ build)
   ;;
 test)
   overlay
-  # A Mac's is /var/folders/xx/(30 characters)/T/, 49 bytes, and /var is a link to /private/var.
+  # On macOS, TMPDIR is /var/folders/xx/(30 characters)/T/, 49 bytes, and /var links to /private/var.
   top=$(mktemp -d /tmp/m.XXXXXX)
   trap 'rm -rf "$top"' EXIT
   mkdir -p "$top/private/var/zyxvpxvq6csfxvn_n00000000000/T"

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# test.sh macos|windows: runs the tests in which the system matters, or with ZOOCTL_TEST_NIGHTLY=1 all of them.
-# On Linux it uses macos.sh or wine.sh. SYSTEM.txt chooses the tests, and names those that are left out.
+# test.sh macos|windows: runs the platform-dependent tests, or all tests with ZOOCTL_TEST_NIGHTLY=1. On Linux it
+# uses macos.sh or wine.sh. macos.txt and windows.txt list the tests to run and to skip.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 system=${1:?want macos or windows}
 list=scripts/platforms/$system.txt
 
-# lines prints the list. What begins with "wine" holds only under Wine.
+# lines prints the list. Entries prefixed with "wine" apply only under Wine.
 lines() { if [ "$(uname)" = Linux ]; then sed 's/^wine //' "$list"; else cat "$list"; fi; }
 # entries KIND prints the second word of the lines that begin with KIND.
 entries() { lines | awk -v kind="$1" '$1 == kind { print $2 }'; }
@@ -23,14 +23,14 @@ else
 fi
 lines | sed -n 's/^without[-a-z]* */left out: /p'
 
-unset ZOOCTL_TEST_PROGRAMS ZOOCTL_TEST_NIGHTLY # these systems lack programs of Linux; the sweeps run there
+unset ZOOCTL_TEST_PROGRAMS ZOOCTL_TEST_NIGHTLY # Linux-only programs are missing, and the nightly sweeps run on Linux
 export ZOOCTL_TEST_VIA=cli
 # shellcheck disable=SC2086 # the names of packages have no blanks
 case $(uname)/$system in
 Linux/macos) scripts/platforms/macos.sh test "${arguments[@]}" $packages ;;
 Linux/windows)
   trap 'scripts/platforms/wine.sh stop' EXIT
-  # Wine's server is one thread, and every call on a socket waits for it. More tests at once only make answers late.
+  # wineserver is single-threaded and handles every socket call, so more parallelism only adds latency.
   scripts/platforms/wine.sh test -p 4 -parallel 3 -timeout 30m "${arguments[@]}" $packages
   ;;
 *) MSYS_NO_PATHCONV=1 env -u MSYSTEM go test -timeout 30m "${arguments[@]}" $packages ;;

@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
-# Runs Windows programs that Go 1.26 has built, on Debian 12 with its Wine 8. 'scripts/ci/install.sh wine'
-# installs that.
+# Runs Windows executables built with Go 1.26 under Wine 8 on Debian 12. To install Wine, run
+# 'scripts/ci/install.sh wine'.
 #
 #   wine.sh prepare                  make the Wine prefix; 'run' and 'test' do it when it is missing
 #   wine.sh run PROGRAM.exe ARG…     run a program; also for 'go test -exec "wine.sh run"'
 #   wine.sh test ARG…                scripts/ci/gotest ARG…, for Windows
 #   wine.sh stop                     end all programs of this prefix
 #
-# The prefix is $WINEPREFIX, or .cache/wine in the repository. Programs are built as for a release: what Wine 8
-# lacks is made up for by testdata/wine.c. They see this machine's files as drive Z:, and its network.
-# Wine gives its stderr to every process that it starts, so 'cluster up 2>&1 | cat' ends only with the cluster.
+# The prefix is $WINEPREFIX, or .cache/wine in the repository. Programs are built as for a release, and
+# testdata/wine.c supplies the functions that Wine 8 lacks. Programs share this machine's network and see its
+# files as drive Z:. Wine passes its stderr to every process that it starts, so 'cluster up 2>&1 | cat' blocks
+# until the cluster is down.
 set -euo pipefail
 self=$(realpath "$0")
 export WINEPREFIX=${WINEPREFIX:-$(realpath -m "${self%/*}/../../.cache/wine")}
 export WINEDEBUG=${WINEDEBUG:--all} WINEARCH=win64
 export WINEDLLOVERRIDES='mscoree=;mshtml=;winemenubuilder.exe=' # no .NET, no browser, no desktop entries
-export LC_ALL=C.UTF-8                                           # else arguments and file names lose what is not ASCII
+export LC_ALL=C.UTF-8                                           # preserves non-ASCII arguments and file names
 export TMPDIR=/tmp                                              # Debian's Wine looks for its server there
 unset DISPLAY WAYLAND_DISPLAY
 source=${self%/*}/testdata/wine.c
@@ -37,8 +38,9 @@ prepare() {
   ) 9>"$WINEPREFIX/lock" </dev/null >&2
 }
 
-# Wine's own services would inherit the output of the first program, and keep a pipe open after it has ended.
-# They end when no program has run for a minute. All programs wait for the server, so root gives it priority.
+# Start Wine's services separately. Otherwise they would inherit the first program's output and keep its pipe open
+# after it exits. They stop after a minute without programs. All programs wait for wineserver, so it gets a higher
+# priority when run as root.
 start_services() (
   flock 9
   if nice -n -10 wineserver --persistent=60 9>&-; then wine cmd /c exit 9>&-; fi
@@ -49,7 +51,7 @@ prepare) prepare ;;
 run)
   prepare
   start_services
-  # Once in some thousand starts, Linux puts the heap where Wine needs the address, and the program does not start.
+  # Disable ASLR. Once in a few thousand starts, it puts the heap at an address that Wine needs.
   if setarch -R true 2>/dev/null; then exec setarch -R wine "${@:2}"; fi
   exec wine "${@:2}"
   ;;

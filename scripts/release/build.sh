@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# build.sh FOLDER: builds a release from a tag in a scratch clone, and replaces FOLDER with it. It uploads nothing.
-# checksums.txt there names the files to publish.
+# build.sh FOLDER: builds a release in a temporary clone, and replaces FOLDER with the result. It uploads nothing.
+# FOLDER/checksums.txt lists the files to publish.
 #
-# A clean checkout of a tag vX.Y.Z gets that version. Any other tree, with its uncommitted changes, gets 0.0.1,
-# which is below every release. Go stamps the tag on the program, and all packages take their number from it.
+# A clean checkout of a tag vX.Y.Z gets that version. Any other tree is built with its uncommitted changes as
+# version 0.0.1, which is lower than every release. Go embeds the tag in the executable, and all packages use the
+# same version.
 set -euo pipefail
 out=$(realpath -m "${1:?usage: build.sh FOLDER}")
 cd "$(dirname "$0")/../.."
@@ -11,7 +12,7 @@ root=$PWD
 commit=$(git rev-parse HEAD)
 tag=$(git tag --points-at HEAD --sort=version:refname | sed -nE '/^v[0-9]+\.[0-9]+\.[0-9]+$/p' | tail -1)
 
-# Nothing of this user or machine may reach the packages.
+# Keep user and machine settings out of the packages, so that the build is reproducible.
 umask 022
 export TZ=UTC LC_ALL=C GOFLAGS=-trimpath CGO_ENABLED=0
 clone=$(mktemp -d)

@@ -18,7 +18,7 @@ for file in "${files[@]}"; do
 done
 python3 -m zipfile -c ../bundle.zip ./*
 
-# portal OPERATION ARG… posts a request. The token is on no command line.
+# portal OPERATION ARG… posts a request, keeping the token out of the process arguments.
 portal() {
   curl --silent --show-error --fail-with-body --request POST "${@:2}" "$MAVEN_PORTAL/api/v1/publisher/$1" \
     --header @<(echo "Authorization: Bearer $(printf %s "$MAVEN_TOKEN" | base64 -w0)")

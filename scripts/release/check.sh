@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# check.sh FOLDER: installs what build.sh has made outside the checkout, and does the main job with each: the
-# Debian package below a scratch root, the archive, the image's content in a chroot, the wheel, the jar, and the
-# Windows zip under Wine. All must show the version of the tag. It needs Debian and root.
+# check.sh FOLDER: installs the packages from build.sh outside the checkout and smoke-tests them: the Debian
+# package in a temporary root, the archive, the container image's files in a chroot, the wheel, the jar, and the
+# Windows zip under Wine. All must report the tag's version. It needs Debian and root.
 set -euo pipefail
 root=$(realpath "$(dirname "$0")/../..")
 dist=$(realpath "${1:?usage: check.sh FOLDER}")
@@ -11,11 +11,11 @@ wine=$root/scripts/platforms/wine.sh
 tmp=$(mktemp -d)
 cd "$tmp"
 export HOME=$tmp/home
-unset "${!ZOOCTL_@}" XDG_STATE_HOME XDG_CONFIG_HOME # nothing here reaches another ensemble
+unset "${!ZOOCTL_@}" XDG_STATE_HOME XDG_CONFIG_HOME # never connect to the user's ensembles
 export XDG_CACHE_HOME=$tmp/cache
 trap '"$tmp/root/usr/bin/zooctl" cluster down --all --yes 2>/dev/null || true; "$wine" stop; rm -rf "$tmp"' EXIT
 same() { [ "$1" = "$2" ] || { echo "$3: got '$1', want '$2'" >&2; exit 1; }; }
-# has_version COMMAND… runs a zooctl.
+# has_version COMMAND… checks that 'COMMAND version' reports the expected version.
 has_version() { same "$("$@" version | awk '$1 == "version" { print $2 }')" "v$version" "the version of $*"; }
 
 mkdir -p "$HOME" root/var/lib/dpkg/{info,updates}
@@ -54,7 +54,7 @@ same "$(contained lock run /locks/job -- /zooctl get /app/config)" hello 'lock r
 same "$(printf 'create /a b\nget /a\n' | contained demo | tail -1)" b 'demo in the image'
 echo "the image $version runs a job under a lock, and the demo"
 
-# pip chooses among the wheels. The new environment sees pytest and kazoo of the tools, so it needs no registry.
+# pip selects the wheel for this platform. The venv reuses the cached pytest and kazoo, so it works offline.
 tools=$root/.cache/fixtures
 "$tools/bin/python" -m venv --without-pip venv
 site=$(echo venv/lib/python*/site-packages)
@@ -65,14 +65,14 @@ cp "$root"/scripts/release/testdata/* .
 venv/bin/python -m pytest -q test_lost_reply.py
 echo "the wheel $version loses a reply in pytest"
 
-# The extension chooses among the jars of all systems.
+# The JUnit extension must select the right jar from those for all platforms.
 jars=$(printf '%s:' "$dist"/maven/io/github/zooctl/*/"$version"/*.jar "$root"/.cache/fixture-jars/{zookeeper,netty,slf4j,audience}*.jar)
 said=$(java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars" LostReply.java 2>java.log) || { cat java.log >&2; exit 1; }
 same "$said" "$version report" 'a lost reply in Java'
 has_version cache/zooctl/*/zooctl
 echo "the jar $version loses a reply in Java"
 
-# Windows runs no job under a lock.
+# 'lock run' is not supported on Windows.
 mkdir zip
 bsdtar -xf "$dist/zooctl_${version}_windows_amd64.zip" -C zip
 windows() { XDG_STATE_HOME="Z:$tmp/windows" XDG_CONFIG_HOME="Z:$tmp/windows" "$wine" run zip/zooctl.exe "$@"; }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# inspect.sh FOLDER: unpacks each package that build.sh has made, also those that cannot run here. Each must hold
-# the program of its platform, our licence, and the licence of all that 'go version -m' finds in that program.
+# inspect.sh FOLDER: unpacks every package from build.sh, including those for other platforms. Each must contain
+# the right executable, zooctl's licence, and the licence of every dependency that 'go version -m' lists.
 set -euo pipefail
 license=$(realpath "$(dirname "$0")/../../LICENSE")
 cd "${1:?usage: inspect.sh FOLDER}"
@@ -11,7 +11,7 @@ version=$(go version -m programs/linux_amd64/zooctl | awk '$1 == "mod" { print s
 
 # linked PROGRAM prints the name and version of Go and of each module.
 linked() { go version -m "$1" | awk 'NR == 1 { print "Go", $NF } $1 == "dep" { print $2, $3 }'; }
-# licensed FILE prints those that have a text in it.
+# licensed FILE prints the name and version of each dependency that has a licence text in FILE.
 licensed() { awk '/^==== / { name = $2 " " $3; lines = 0 } NF && ++lines == 5 && name { print name }' "$1"; }
 
 # holds PACKAGE FOLDER TARGET checks an unpacked package.
@@ -27,7 +27,7 @@ holds() {
   [ -z "$missing" ] || fail "$1 lacks the licence of: $missing"
 }
 
-# platform TARGET PACKAGE… checks all that is made of one program. A pattern that matches nothing fails.
+# platform TARGET PACKAGE… checks the packages and SBOM of one platform. A glob without a match fails.
 platform() {
   local target=$1 package sbom=zooctl_${version}_$1.cdx.json
   for package in "${@:2}"; do
@@ -53,7 +53,7 @@ platform darwin_arm64 "${archive}_darwin_arm64.tar.gz" "$wheel"-*macosx*arm64.wh
 platform windows_amd64 "${archive}_windows_amd64.zip" "$wheel"-*win_amd64.whl "$jar-windows-x86_64.jar"
 
 sha256sum --check --quiet checksums.txt
-# Both manifests give an address, and then its checksum.
+# In both manifests, each URL is followed by its checksum.
 diff <(awk -v v="$version" '/\.(tar\.gz|zip)$/ { print "/releases/download/v" v "/" $2, $1 }' checksums.txt | sort) \
   <(grep -ohE '/releases/download/[^"]+|[0-9a-f]{64}' zooctl.rb zooctl.json | paste -d' ' - - | sort) ||
   fail "the manifests for Homebrew and Scoop do not name each archive with its checksum"

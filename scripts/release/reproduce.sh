@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the release twice, in other folders and with other settings of the user, and compares the checksums.
+# Builds the release twice, with different directories, umasks and time zones, and compares the checksums.
 # Both builds use the same Go, JDK and build cache.
 set -euo pipefail
 cd "$(dirname "$0")"

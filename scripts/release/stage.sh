@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Puts a build into dist/programs/OS_ARCH with its licences, and writes its SBOM. A build for Linux also goes
-# into dist/image, from where the Containerfile copies it. goreleaser calls this after each build.
+# Stages an executable and its licences in dist/programs/OS_ARCH, and writes its SBOM. Linux builds also go into
+# dist/image for the Containerfile. goreleaser calls this script after each build.
 set -euo pipefail
 os=$1 arch=$2 version=$3 program=$4
 staged=dist/programs/${os}_$arch

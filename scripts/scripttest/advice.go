@@ -12,16 +12,21 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/hinttest"
 )
 
-// RunAdvice runs scripts that follow hints. Beside what [Ensemble.Run] offers, they have the context prod, which is
-// their default ensemble under a name; $NAME, which needs quotes in sh; $ODD, which is /$NAME; and the command
+// RunAdvice runs scripts that execute the commands suggested in zooctl's hints. In addition to the
+// environment of [Ensemble.Run], scripts get a context named prod for their default ensemble; $NAME, a name
+// that needs shell quoting; $ODD, which is /$NAME; and the command
 //
 //	follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]
 //
-// It finds a step, as hinttest.Find names it, in the output of the last command, or else of the command before the
-// last follow. sh runs its line with each WORD replaced, and with another default ensemble, so the line must name
-// its own. With while=, the line runs in the background with its output in $OUT, and gets SIGTERM after the script.
-// With via=, the script gets the line as $LINE, to type it into a shell of zooctl for example.
-// The values outside the commands of the hint become variables: $hint_file for {file}.
+// follow looks for the hint step STEP (see hinttest.Find) in the last command's output, and then in the
+// output that the previous follow used. It replaces each WORD in the suggested command and runs the command
+// in a shell. The default ensemble is changed for this, so the command works only if it selects the right
+// ensemble itself.
+//
+// With while=, the command runs in the background, writes to the file $OUT, and gets SIGTERM when SCRIPT
+// finishes. With via=, SCRIPT receives the command as $LINE, for example to type it into zooctl's shell.
+// Values that appear in the hint outside its commands become environment variables, such as $hint_file for
+// {file}.
 func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 	t.Helper()
 	params := e.params(t, "cli", false, files)
@@ -46,7 +51,7 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 	testscript.Run(t, params)
 }
 
-// provoked is the key of the output in which the last follow has found its hint.
+// hintOutputKey is the testscript value key for the output in which follow last found a hint.
 type provoked struct{}
 
 func follow(ts *testscript.TestScript, neg bool, args []string) {
@@ -70,7 +75,7 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 	line, err := step.Filled(args[1:]...)
 	ts.Check(err)
 	ts.Logf("$ %s", line)
-	elsewhere := "" // a script that has no default ensemble keeps that
+	elsewhere := "" // stays empty if the script has no default ensemble
 	if ts.Getenv("ZOOCTL_SERVERS") != "" {
 		elsewhere = ts.Getenv("ENSEMBLE") + "/another-ensemble"
 	}

@@ -11,11 +11,11 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// unixOnly matches what a script cannot do on Windows: another program than zooctl, a job, a signal, a symbolic
-// link, a mode or a device.
+// unixOnly matches script lines that cannot work on Windows. They use programs other than zooctl, jobs,
+// signals, symbolic links, file modes or devices.
 var unixOnly = lazyregexp.New(`(?m)^(?:\[\S+\] )*(?:! )?(?:(?:exec|exits \d+) (?:[^z]|zsh)|(?:exec|exits \d+) zooctl.* (?:-- |--pid|\| |/dev/)|kill\b|symlink |chmod |follow )`)
 
-// skipIfUnixIsNeeded skips such a script on Windows.
+// skipIfUnixIsNeeded skips the current script on Windows if it matches unixOnly.
 func skipIfUnixIsNeeded(env *testscript.Env, files []string) {
 	if runtime.GOOS != "windows" {
 		return
@@ -24,7 +24,7 @@ func skipIfUnixIsNeeded(env *testscript.Env, files []string) {
 		if "script-"+strings.TrimSuffix(filepath.Base(file), ".txtar") != filepath.Base(env.WorkDir) {
 			continue
 		}
-		text, _ := os.ReadFile(file) // testscript reports that
+		text, _ := os.ReadFile(file) // testscript reports unreadable files
 		if found := unixOnly().Find(text); found != nil {
 			env.T().Skip("needs Unix: " + string(found) + "…")
 		}

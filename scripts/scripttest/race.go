@@ -9,11 +9,12 @@ import (
 	"testing"
 )
 
-// background is a line of a script that continues while the next one runs.
+// background matches a script line that starts a background command.
 var background = regexp.MustCompile(`(?m)^[^#\n]*&(\w+&)?$`)
 
-// chosen leaves out scripts that run one command after the other: the race detector makes each of their
-// thousand processes three times as slow, and the packages behind them have tests of their own.
+// chosen returns the scripts to run under the race detector, which are those with background commands.
+// Sequential scripts are skipped, because the race detector makes each of their thousand or so processes
+// three times slower, and the packages they exercise have their own tests.
 func chosen(t *testing.T, scripts []string) []string {
 	t.Helper()
 	return slices.DeleteFunc(slices.Clone(scripts), func(name string) bool {

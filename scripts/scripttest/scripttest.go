@@ -1,4 +1,6 @@
-// Package scripttest runs scripts of testscript with zooctl on an ensemble that they share.
+// Package scripttest runs testscript files that test zooctl against a shared ensemble.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package scripttest
 
 import (
@@ -24,7 +26,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// Main runs the tests of a package, with the test program as zooctl in $PATH.
+// Main runs a package's tests, with the test binary installed as zooctl in $PATH.
 func Main(m *testing.M) {
 	if code, ok := localcluster.Child(); ok {
 		os.Exit(code)
@@ -44,15 +46,15 @@ func via(args []string) []string {
 	return []string{"shell", "-c", shell.Quote(args)}
 }
 
-// Ensemble is what scripts share. Each has a chroot of its own.
+// Ensemble is an ensemble shared by scripts. Each script gets its own chroot.
 type Ensemble struct {
 	engine  string
 	servers string
 	conn    *ops.Conn
 }
 
-// Start starts an ensemble for the length of the test: of the embedded engine, or of what
-// ZOOCTL_TEST_ENGINE says, with the distribution in ZOOCTL_TEST_DIST.
+// Start starts an ensemble that runs until the test finishes. ZOOCTL_TEST_ENGINE selects the engine (default
+// embedded), and ZOOCTL_TEST_DIST the Apache distribution.
 func Start(t *testing.T) *Ensemble {
 	t.Helper()
 	spec := localcluster.Spec{Size: 3, Engine: os.Getenv("ZOOCTL_TEST_ENGINE"), Dist: os.Getenv("ZOOCTL_TEST_DIST")}
@@ -77,9 +79,9 @@ func Start(t *testing.T) *Ensemble {
 	return &Ensemble{engine: spec.Engine, servers: strings.Join(status.Servers, ","), conn: conn}
 }
 
-// Run runs script files in a mode: with zooctl as the command line ("cli"), or with each
-// zooctl line sent through the shell ("shell"). The latter also has awkward names for the working, home and
-// temporary folders.
+// Run runs script files. In mode "cli", zooctl commands run directly. In mode "shell", they run through
+// 'zooctl shell -c', and the working, home and temporary directories have names with spaces and glob
+// characters.
 func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 	t.Helper()
 	testscript.Run(t, e.params(t, mode, update, files))
@@ -107,7 +109,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 		},
 		Setup: func(env *testscript.Env) error {
 			skipIfUnixIsNeeded(env, files)
-			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // the clock of Windows is too coarse for a name
+			root := fmt.Sprintf("/%s-%019d", mode, rand.Int64()) // random, because the Windows clock is too coarse for unique names
 			if _, err := e.conn.Create(t.Context(), root, nil, ops.CreateOptions{}); err != nil {
 				return err
 			}
@@ -123,10 +125,11 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 	}
 }
 
-// awkwardName matches no file if it is taken for a pattern, and falls apart if it is not quoted.
+// awkwardName exposes quoting bugs. It does not match itself as a glob, and it splits into several words if
+// unquoted.
 const awkwardName = "z [a] *"
 
-// awkwardFolder returns a folder for the working folders of scripts.
+// awkwardDir creates a parent for the scripts' working directories, with awkwardName in its name.
 func awkwardFolder(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", awkwardName+"*")
@@ -137,7 +140,8 @@ func awkwardFolder(t *testing.T) string {
 	return dir
 }
 
-// sampleFolder finds the files of Apache ZooKeeper from the folder of any package.
+// sampleDir returns the path of testdata/datadir, which holds sample Apache ZooKeeper data directories. It
+// works from any package directory.
 func sampleFolder() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -181,7 +185,7 @@ func shortHome(env *testscript.Env, pattern string) error {
 		if clusters, _ := os.ReadDir(home + "/.local/state/zooctl/clusters"); len(clusters) == 0 {
 			return
 		}
-		// A script that failed has left its clusters.
+		// Remove any clusters that a failed script left behind.
 		down := exec.Command(os.Args[0], "cluster", "down", "--all", "--yes")
 		down.Env = append(env.Vars, "ZOOCTL_TEST_MAIN=1")
 		if out, err := down.CombinedOutput(); err != nil {
@@ -191,8 +195,8 @@ func shortHome(env *testscript.Env, pattern string) error {
 	return nil
 }
 
-// exits runs a command that must end with a certain status: exits 66 zooctl get /x.
-// What it says is for stdout and stderr to check.
+// exits runs a command and checks its exit code, as in "exits 66 zooctl get /x". Use the stdout and stderr
+// commands to check its output.
 func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits STATUS COMMAND [ARG…]")
@@ -211,7 +215,8 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// hide takes the permission to read znodes from all clients, and "! hide" gives it back.
+// hide returns a script command that revokes everyone's read permission on the given znodes. "! hide"
+// restores it.
 func hide(conn *ops.Conn) func(ts *testscript.TestScript, neg bool, args []string) {
 	return func(ts *testscript.TestScript, neg bool, args []string) {
 		acl := wire.WorldACL()

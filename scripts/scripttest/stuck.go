@@ -12,11 +12,12 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 )
 
-// patience is how long a script may take. The longest need ten seconds on a quiet machine.
+// scriptTimeout limits a script's run time. The longest scripts take ten seconds on an idle machine.
 const patience = 3 * time.Minute
 
-// endIfStuck makes a stuck script fail alone, with its log and a list of its processes. testscript only
-// signals the process that it has started, and then waits for all that share its output.
+// killIfStuck kills a script's processes after scriptTimeout, so that only this script fails, with its log
+// and a process list. testscript alone would signal only its direct child, and then wait for every process
+// that shares the child's output.
 func endIfStuck(env *testscript.Env) {
 	mark := "WORK=" + env.WorkDir + "\x00"
 	ended, stopped := make(chan struct{}), make(chan struct{})
@@ -33,7 +34,7 @@ func endIfStuck(env *testscript.Env) {
 			for _, stuck := range testproc.WithEnvironment(mark) {
 				fmt.Fprintf(&report, "\n%v: %d %s", signal, stuck.PID, stuck.CommandLine)
 				if p, err := os.FindProcess(stuck.PID); err == nil {
-					_ = p.Signal(signal) // it may have ended
+					_ = p.Signal(signal) // it may already have exited
 				}
 			}
 		}

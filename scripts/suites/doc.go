@@ -1,16 +1,16 @@
-// Package suites runs the tests of other projects, unchanged, on the embedded
-// ensemble: those of the clients kazoo, in Python, and go-zookeeper, in Go. Both start
-// servers of Apache ZooKeeper from a distribution; they get the folder that 'zooctl
-// server shim' writes instead, and neither knows.
+// Package suites runs the unmodified test suites of the kazoo and go-zookeeper clients against the embedded
+// ensemble. Both suites start servers from an Apache ZooKeeper distribution, and are given the directory
+// written by 'zooctl server shim' instead.
 //
-// The table in docs/apache.md lists the tests that do not pass; all others must. An unexpected pass is an
-// error too, so that the table stays true. A failed test is repeated a few times, because some have races of
-// their own.
+// The table in docs/apache.md lists the tests that do not pass; all others must. An unexpected pass is also
+// an error, so that the table stays accurate. Failed tests are retried a few times, because some have races
+// of their own.
 //
-// 'make suites' runs them. ZOOCTL_TEST_SUITES=required says that Python with the
-// packages in requirements.txt is in .cache/suites; with ZOOCTL_TEST_ENGINE=apache and
-// ZOOKEEPER_HOME, a folder with the jars of a distribution, they run on Apache
-// ZooKeeper and are held to the table's column for it.
+// 'make suites' runs them. Set ZOOCTL_TEST_SUITES=required where .cache/suites contains Python with the
+// packages in requirements.txt. With ZOOCTL_TEST_ENGINE=apache, and ZOOKEEPER_HOME set to a directory with a
+// distribution's jars, the suites run on Apache ZooKeeper and are checked against its column in the table.
 //
 // The package also runs Telegraf's parsers on zooctl's output.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package suites

@@ -1,7 +1,10 @@
-// Package wrappers tests jobs among real Unix programs: parents that start zooctl, children that a job
-// starts, every way to end, and every command that runs a child. It runs all pairs of these, and compares
-// with flock(1) what a caller sees: at a terminal, in a script, and when a whole unit is stopped.
+// Package wrappers tests how jobs interact with real Unix programs. It covers pairwise combinations of the
+// parent that starts zooctl, the children that the job starts, the way the job is terminated, and the zooctl
+// command. It compares the observed behaviour with flock(1) at a terminal, in a script, and when all
+// processes of a service are stopped.
 //
-// 'make wrappers' runs it, as root on Linux. ZOOCTL_TEST_PROGRAM names another zooctl to test, such as
-// a release.
+// 'make wrappers' runs the tests, as root on Linux. Set ZOOCTL_TEST_PROGRAM to test another zooctl
+// executable, such as a release.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package wrappers

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// keptFaults is how many of the last faults a report lists.
+// maxRecentFaults is the number of recent faults that a report lists.
 const keptFaults = 60
 
 // Injector applies rules to the requests of all connections.
@@ -17,32 +17,32 @@ type Injector struct {
 	seed uint64
 
 	mu     sync.Mutex
-	rules  []*Active // replaced as a whole, so that matching needs no lock
+	rules  []*Active // copy-on-write, so that matching needs no lock
 	added  uint64
 	total  int64
 	recent []Fault
 }
 
-// Active is a rule that an injector has got.
+// Active is a rule that has been added to an Injector, with its counters.
 type Active struct {
 	Rule *Rule
 
 	effect     chan struct{}
 	markEffect func()
 
-	// Under the injector's lock:
+	// The following fields are guarded by Injector.mu.
 	tally   Tally
 	removed bool
-	random  *rand.Rand // each rule has its own, so that its n-th match has the same fate in every run
+	random  *rand.Rand // one generator per rule, so that the nth match has the same outcome in every run
 }
 
-// Effect is closed when the rule has first had the effect that it asks for.
+// Effect returns a channel that is closed when the rule first takes effect.
 func (a *Active) Effect() <-chan struct{} { return a.effect }
 
 // MarkEffect closes [Active.Effect].
 func (a *Active) MarkEffect() { a.markEffect() }
 
-// Fault is one use of a rule.
+// Fault records one firing of a rule.
 type Fault struct {
 	traffic.Origin
 
@@ -61,7 +61,7 @@ func NewInjector(rules []*Rule, seed uint64) *Injector {
 	return in
 }
 
-// Add puts a rule behind the others. It counts from now, also on open connections.
+// Add appends a rule. It applies immediately, including to open connections.
 func (in *Injector) Add(r *Rule) *Active {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -72,7 +72,7 @@ func (in *Injector) Add(r *Rule) *Active {
 	return a
 }
 
-// Remove ends a rule, and returns what it has done. A delay or a silence that has begun goes on.
+// Remove removes a rule and returns its counters. A delay or silence that is in progress continues.
 func (in *Injector) Remove(a *Active) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -81,30 +81,30 @@ func (in *Injector) Remove(a *Active) Tally {
 	return a.tally
 }
 
-// Tally returns what a rule has done so far.
+// Tally returns the rule's current counters.
 func (in *Injector) Tally(a *Active) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return a.tally
 }
 
-// Choice is what the rules have decided when a request has come.
+// Choice is the injector's decision about an incoming request.
 type Choice struct {
-	Active *Active // the rule that disturbs it, or nil
+	Active *Active // the rule to apply, or nil
 
 	undecided []match
 }
 
-// match is a request that a rule may disturb.
+// match is a rule that matched a request, and the fault to record if the rule fires.
 type match struct {
 	active *Active
 	fault  Fault
 }
 
-// AwaitsReply reports whether [Injector.ChooseAtReply] may lose the reply.
+// AwaitsReply reports whether [Injector.ChooseAtReply] may still decide to drop the reply.
 func (c *Choice) AwaitsReply() bool { return len(c.undecided) > 0 }
 
-// Choose finds the first rule that disturbs a request. Later rules do not count that request.
+// Choose finds the first rule that fires for a request. Later rules do not count the request as a match.
 func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 	in.mu.Lock()
 	rules := in.rules
@@ -117,7 +117,8 @@ func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 	return c
 }
 
-// countMatch adds a matching rule to the choice, and reports whether it takes the request.
+// countMatch counts a match, and adds the rule to c if it is due to fire. It reports whether later rules
+// should be skipped.
 func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, step *traffic.Step) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -132,15 +133,16 @@ func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, s
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
 		c.undecided = append(c.undecided, m)
-		return t.Fired == 0 // else it may be a second refusal, which is left to the later rules
+		return t.Fired == 0 // the rule skips a second rejected write, so later rules must see the request
 	}
 	in.fire(m)
 	c.Active = a
 	return true
 }
 
-// ChooseAtReply returns the rule that loses the reply to a write, or nil. A write that the server has refused does
-// not use up once. A rule loses only one such reply, since a client that tries again must learn of the refusal.
+// ChooseAtReply returns the "lose-reply … once" rule that drops the reply to a write, or nil. A write that
+// the server rejected does not use up the rule. Each rule drops only one rejection, because a client that
+// retries must eventually see the error.
 func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -158,14 +160,14 @@ func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 	return nil
 }
 
-// fire needs the lock.
+// fire records that a rule fired. The caller must hold in.mu.
 func (in *Injector) fire(m match) {
 	m.active.tally.Fired++
 	in.total++
 	in.recent = append(in.recent[max(0, len(in.recent)+1-keptFaults):], m.fault)
 }
 
-// Report returns what has happened so far.
+// Report returns the current counters and the most recent faults.
 func (in *Injector) Report() Report {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -8,19 +8,19 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// variants are the operations that client libraries choose for the same call.
+// variants maps an operation to the other opcodes that client libraries may use for the same API call.
 var variants = map[wire.Op][]wire.Op{
 	wire.OpCreate:      {wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL},
 	wire.OpGetChildren: {wire.OpGetChildren2},
 	wire.OpSetWatches:  {wire.OpSetWatches2},
 }
 
-// commandNames are the commands of zooctl and zkCli.sh for operations.
+// commandNames maps zooctl and zkCli.sh command names to operations.
 var commandNames = map[string]wire.Op{
 	"get": wire.OpGetData, "set": wire.OpSetData, "ls": wire.OpGetChildren, "rm": wire.OpDelete, "stat": wire.OpExists,
 }
 
-// operations returns the operations that pass a test, among those that a rule can name.
+// operations returns the operations that are allowed in a rule and satisfy test.
 func operations(test func(wire.Op) bool) (ops []wire.Op) {
 	for op := wire.OpCloseSession; op <= wire.OpWhoAmI; op++ {
 		if (op.Requested() || op == wire.OpCheck || op == wire.OpCreateSession) && test(op) {
@@ -30,7 +30,7 @@ func operations(test func(wire.Op) bool) (ops []wire.Op) {
 	return ops
 }
 
-// operationsNamed returns what a word of a rule stands for, or nil.
+// operationsNamed returns the operations that a name in a rule stands for, or nil if the name is unknown.
 func operationsNamed(name string) []wire.Op {
 	switch name = strings.ToLower(name); name {
 	case "read":

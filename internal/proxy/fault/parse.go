@@ -55,7 +55,7 @@ type parser struct {
 	rule  Rule
 }
 
-// peek returns "" at the end, as next does.
+// peek returns the next word without consuming it, or "" at the end of the input.
 func (p *parser) peek() string {
 	if len(p.words) == 0 {
 		return ""

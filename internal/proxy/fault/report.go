@@ -2,24 +2,25 @@ package fault
 
 import "fmt"
 
-// Report is what the rules have done.
+// Report summarizes the faults that were injected.
 type Report struct {
-	Tallies []Tally // of the rules that have not been removed
+	Tallies []Tally // one per rule that has not been removed
 	Total   int64
-	Recent  []Fault // the last ones, oldest first
+	Recent  []Fault // most recent faults, oldest first
 }
 
-// Tally is what a rule has done.
+// Tally counts how often a rule matched and fired.
 type Tally struct {
 	Rule           *Rule
 	Matched, Fired int64
-	Refused        int64 // of Fired: lost replies to refused writes, which do not use up once
+	Refused        int64 // dropped replies to rejected writes; included in Fired, but they do not use up "once"
 }
 
-// HasFired reports whether the rule has done what it asks for. If not, a test that passes has shown nothing.
+// HasFired reports whether the rule has fired, not counting Refused. If it has not, a passing test proves
+// nothing about the fault.
 func (t Tally) HasFired() bool { return t.Fired > t.Refused }
 
-// String says what the rule has done, as a sentence without its subject.
+// String describes the counters in a phrase to print after the rule, such as "matched no request".
 func (t Tally) String() string {
 	switch {
 	case t.Matched == 0:

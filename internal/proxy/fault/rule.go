@@ -1,4 +1,4 @@
-// Package fault reads the rules of 'proxy --fault', and decides which requests they disturb.
+// Package fault parses the rules of 'proxy --fault' and decides which requests they apply to.
 package fault
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Action is what a rule does.
+// Action is the kind of fault that a rule injects.
 type Action string
 
 // The actions.
@@ -23,25 +23,26 @@ const (
 	Expire      Action = "expire"
 )
 
-// Rule is an action for some requests.
+// Rule describes a fault and the requests to inject it into.
 type Rule struct {
 	Text   string
 	Action Action
-	Time   time.Duration // of Delay and Silence
-	Code   wire.Code     // of Error
+	Time   time.Duration // duration for Delay and Silence
+	Code   wire.Code     // error code for Error
 
-	ops     []wire.Op     // nil is all but ping and connect
-	pattern *pattern.Path // nil is any request
+	ops     []wire.Op     // nil matches all operations except ping and connect
+	pattern *pattern.Path // nil matches any request
 	path    string        // the text of the pattern
 	once    bool
 	every   int64   // 0 if not given
 	chance  float64 // 0 if not given
 }
 
-// IsRandom reports whether the seed matters to r.
+// IsRandom reports whether r fires with a probability, and so depends on the seed.
 func (r *Rule) IsRandom() bool { return r.chance > 0 }
 
-// Match returns the step of a request that r is for, or nil. In a multi that is the first such part.
+// Match returns the operation in request that r matches, or nil. For a multi, it returns the first matching
+// operation.
 func (r *Rule) Match(request *traffic.Request) *traffic.Step {
 	for i := range request.Parts {
 		if r.MatchesPart(request, i) {
@@ -54,13 +55,14 @@ func (r *Rule) Match(request *traffic.Request) *traffic.Step {
 	return nil
 }
 
-// MatchesPart reports whether r is for a part of a multi or a multiRead.
+// MatchesPart reports whether r matches operation i of a multi or multiRead.
 func (r *Rule) MatchesPart(request *traffic.Request, i int) bool {
 	part := &request.Parts[i]
 	return (r.hasOp(part.Op) || r.hasOp(request.Op)) && r.hasPath(part.Path)
 }
 
-// Nearness says how close a step comes to matching r, for a rule with a typo. It is 0 or more.
+// Similarity returns a non-negative score for how close s comes to matching r. It is used to list near misses
+// for a rule that may contain a typo.
 func (r *Rule) Nearness(s *traffic.Step) (n int) {
 	for n < min(len(r.path), len(s.Path)) && r.path[n] == s.Path[n] {
 		n++

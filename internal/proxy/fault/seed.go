@@ -6,10 +6,10 @@ import (
 	"strconv"
 )
 
-// SeedVariable is the environment variable with the seed for rules with a rate.
+// SeedVariable is the environment variable that sets the random seed for probabilistic rules.
 const SeedVariable = "ZOOCTL_FAULT_SEED"
 
-// DefaultSeed returns the seed of the environment, or else a random one that is short enough to type.
+// DefaultSeed returns the seed from the environment, or a random seed that is short enough to type.
 func DefaultSeed(getenv func(string) string) (uint64, error) {
 	text := getenv(SeedVariable)
 	if text == "" {

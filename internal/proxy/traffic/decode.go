@@ -9,22 +9,23 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Decoder reads the bodies of frames. What it returns does not refer to them.
+// Decoder decodes frame bodies. Its results do not alias the input buffer.
 type Decoder struct {
 	KeepValues bool
 }
 
-// knownSchemes are shown. Any other text may be a password that a client has put in the wrong argument.
+// knownSchemes lists the auth schemes that are safe to show. Any other text may be a password passed in the
+// wrong argument.
 var knownSchemes = []string{"digest", "ip", "x509", "sasl", "ensemble"}
 
 const (
-	shortMulti = 4 << 10 // bytes; up to here a list that grows costs less than counting the parts first
-	usualParts = 4       // room for the multi of a lock or a claim
+	shortMulti = 4 << 10 // bytes; up to this size, growing the slice is cheaper than counting the operations first
+	usualParts = 4       // initial capacity, enough for a multi that takes a lock or claims an item
 )
 
 var digestSeed = maphash.MakeSeed()
 
-// Request decodes a request. It fails if the body is not what a known operation has.
+// Request decodes a request. It fails if the operation is known and its body is malformed.
 func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, error) {
 	r := &Request{Xid: header.Xid, Step: Step{Op: header.Op}}
 	d := wire.NewDecoder(body)
@@ -53,7 +54,8 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 	return r, nil
 }
 
-// countParts lets the parts of a long multi be allocated once: a list that grows would leave four times its size behind.
+// countParts counts the operations in a multi, so that their slice can be allocated once. Growing it would
+// leave four times its size in garbage.
 func countParts(d wire.Decoder) (n int) {
 	for op := new(wire.MultiOp); op.Next(&d); {
 		n++
@@ -61,7 +63,8 @@ func countParts(d wire.Decoder) (n int) {
 	return n
 }
 
-// countWatches reads a setWatches with so many lists of paths, and keeps none.
+// countWatches returns the number of paths in a setWatches request that contains the given number of path
+// lists.
 func countWatches(d *wire.Decoder, lists int) (total int) {
 	d.Int64() // the last zxid that the client has seen
 	for range lists {
@@ -74,7 +77,7 @@ func countWatches(d *wire.Decoder, lists int) (total int) {
 	return total
 }
 
-// arguments reports whether it knows the operation.
+// decodeArguments decodes the request arguments into s. It reports whether the operation is known.
 func (dec Decoder) arguments(s *Step, d *wire.Decoder) bool {
 	switch s.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
@@ -150,7 +153,7 @@ func expected(version int32) *int32 {
 	return new(version)
 }
 
-// Reply adds a reply to its request. Of a body that it cannot read, it adds nothing: to judge that is the client's job.
+// Reply decodes a reply into r. A malformed body is ignored, because validating it is the client's job.
 func (dec Decoder) Reply(r *Request, header wire.ReplyHeader, body []byte) {
 	r.Code, r.Zxid = header.Err, header.Zxid
 	if IsRead(r.Op) {
@@ -179,7 +182,8 @@ func (dec Decoder) Reply(r *Request, header wire.ReplyHeader, body []byte) {
 	}
 }
 
-// results reads the reply to a multi or a multiRead. A multi gets the error of the part that has failed.
+// decodeResults decodes the reply to a multi or multiRead. For a multi, r.Code is set to the error of the
+// operation that failed.
 func (dec Decoder) results(r *Request, d *wire.Decoder) {
 	for i := range r.Parts {
 		var result wire.MultiResult

@@ -1,5 +1,5 @@
-// Package traffic describes what passes through the proxy, and decodes it from frames. No secret gets into these
-// types: nothing is kept of passwords, SASL tokens, ACLs, or the bodies of unknown operations.
+// Package traffic defines the events that the proxy observes, and decodes them from frames. Events never
+// contain passwords, SASL tokens, ACLs or the bodies of unknown operations.
 package traffic
 
 import (
@@ -12,11 +12,11 @@ import (
 // Event is a [*Request], a [*Notification], a [*SessionChange], a [*Word] or a [*Gap].
 type Event interface{ Source() *Origin }
 
-// Origin says when an event was complete, and on which connection.
+// Origin records when an event completed, and on which connection.
 type Origin struct {
 	Time       time.Time
 	Connection int64 // counts from 1
-	Session    int64 // 0 until the server has named it
+	Session    int64 // 0 until the server has assigned an ID
 }
 
 // Source returns o.
@@ -28,15 +28,15 @@ type Step struct {
 	Code    wire.Code // the result
 	Path    string    // as the server sees it, with the client's chroot; "" if there is none
 	Watch   bool
-	Mode    string // of a create or an addWatch; the scheme of an auth
-	Version *int32 // that a write expects; nil is any
+	Mode    string // create mode, addWatch mode or auth scheme
+	Version *int32 // expected version of a write; nil means any
 
-	Created string // the path that a create has made
-	Count   *int   // of the children or znodes in a result, or of the watches of a setWatches
-	Digest  uint64 // of the result of a read; equal results have equal digests
+	Created string // path of the created znode
+	Count   *int   // number of children or znodes in a result, or of watches in a setWatches
+	Digest  uint64 // hash of a read's result; equal results have equal digests
 
-	ValueSize *int   // of the value that is written or read
-	Value     []byte // only if values are kept
+	ValueSize *int   // size of the value written or read
+	Value     []byte // set only with Decoder.KeepValues
 }
 
 // Request is a request with its reply.
@@ -45,16 +45,16 @@ type Request struct {
 	Step
 
 	Xid    int32
-	Parts  []Step // of a multi or a multiRead
-	Opaque bool   // it, or its last part, is an operation that zooctl does not know
+	Parts  []Step // operations of a multi or multiRead
+	Opaque bool   // the request is or contains an operation that zooctl does not know
 
-	Lost           bool // the client has got no reply
+	Lost           bool // the client received no reply
 	Answered       bool // the reply has reached the proxy, so Code is known
 	Zxid           int64
 	Latency        time.Duration
 	Sent, Received int    // bytes
-	Fault          string // the rule that has disturbed it
-	Refused        bool   // the proxy is read-only
+	Fault          string // text of the fault rule that was applied
+	Refused        bool   // rejected because the proxy is read-only
 }
 
 // Writes reports whether r, or one of its parts, changes znodes.
@@ -62,7 +62,7 @@ func (r *Request) Writes() bool {
 	return IsWrite(r.Op) || slices.ContainsFunc(r.Parts, func(part Step) bool { return IsWrite(part.Op) })
 }
 
-// maxShownParts is about as many parts as fit the default jute.maxbuffer.
+// maxShownParts is roughly the number of operations that fit in a multi under the default jute.maxbuffer.
 const maxShownParts = 60_000
 
 // ShownParts returns the parts of a multi that a trace shows, and the number of the others.
@@ -71,10 +71,10 @@ func (r *Request) ShownParts() (shown []Step, omitted int) {
 	return shown, len(r.Parts) - len(shown)
 }
 
-// RolledBack is the result of the parts of a multi that has failed at another part.
+// RolledBack is the result of an operation in a multi when another of its operations failed.
 const RolledBack = "rolled-back"
 
-// Result names the outcome of a step of r for the client: "ok", "lost", or an error such as "NoNode".
+// Result returns the outcome of step s as the client sees it: "ok", "lost", or an error such as "NoNode".
 func (r *Request) Result(s *Step) string {
 	if r.Lost {
 		return "lost"
@@ -85,17 +85,17 @@ func (r *Request) Result(s *Step) string {
 	return CodeName(s.Code)
 }
 
-// Notification is the event of a watch.
+// Notification is a watch event.
 type Notification struct {
 	Origin
 
 	Type     wire.EventType
 	Path     string
-	Zxid     int64 // of the change; servers before 3.9 send -1
+	Zxid     int64 // zxid of the change; servers before 3.9 send -1
 	Received int   // bytes
 }
 
-// State is what has happened to a session.
+// State is the state that a session has entered.
 type State string
 
 // The states.
@@ -114,7 +114,7 @@ type SessionChange struct {
 
 	State          State
 	Client, Server string        // addresses
-	Timeout        time.Duration // granted, when it is opened or resumed
+	Timeout        time.Duration // negotiated session timeout; set for Opened and Resumed
 	Reason         string
 }
 
@@ -133,7 +133,7 @@ type Gap struct {
 	Events int64
 }
 
-// EventBytes is about the memory of an event, without paths and values.
+// EventBytes is the approximate memory size of an event, excluding paths and values.
 const EventBytes = 512
 
 // SizeOf returns about how much memory an event takes.

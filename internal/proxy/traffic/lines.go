@@ -12,7 +12,7 @@ import (
 // shownValue is how many bytes of a value a line shows.
 const shownValue = 200
 
-// Line is a line of a trace as text. A multi has one for itself, and one for each part.
+// Line is one line of a text trace. A multi produces one line for itself and one per operation.
 type Line struct {
 	*Origin
 
@@ -34,7 +34,7 @@ func (l Line) String() string {
 		l.Time.Format("15:04:05.000"), l.SessionName(), l.Op, l.Path, l.Result, l.Latency, strings.Join(l.Details, ", ")), " ")
 }
 
-// Lines describes an event. size words a number of bytes.
+// Lines returns the trace lines for an event. size formats a byte count.
 func Lines(event Event, size func(int) string) []Line {
 	l := Line{Origin: event.Source()}
 	switch e := event.(type) {

@@ -11,7 +11,7 @@ import (
 
 // OpName is the name of an operation in Apache ZooKeeper, as one word.
 func OpName(op wire.Op) string {
-	if op == wire.OpCreateSession { // it also resumes one
+	if op == wire.OpCreateSession { // the same request also resumes a session
 		return "connect"
 	}
 	if op.Requested() || op == wire.OpCheck {
@@ -20,7 +20,7 @@ func OpName(op wire.Op) string {
 	return "op" + strconv.Itoa(int(op))
 }
 
-// PartName names a part of a multi or a multiRead: "multi:create".
+// PartName returns the name of an operation inside a multi or multiRead, such as "multi:create".
 func PartName(whole, part wire.Op) string { return OpName(whole) + ":" + OpName(part) }
 
 // IsRead reports whether op reads znodes.
@@ -37,7 +37,7 @@ func IsWrite(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession && op != wire.OpMulti
 }
 
-// codeNames are those of Java's exceptions, which the other clients have copied.
+// codeNames maps error codes to the names of the Java client's exceptions, which other clients also use.
 var codeNames = map[wire.Code]string{
 	wire.CodeSystemError: "SystemError", wire.CodeRuntimeInconsistency: "RuntimeInconsistency",
 	wire.CodeDataInconsistency: "DataInconsistency", wire.CodeConnectionLoss: "ConnectionLoss",
@@ -53,7 +53,7 @@ var codeNames = map[wire.Code]string{
 	wire.CodeQuotaExceeded: "QuotaExceeded", wire.CodeThrottled: "Throttled",
 }
 
-// CodeName is "ok", the name of an error, or else its number.
+// CodeName returns "ok", the name of a known error, or the code as a number.
 func CodeName(code wire.Code) string {
 	if code == wire.CodeOK {
 		return "ok"
@@ -67,7 +67,7 @@ func CodeName(code wire.Code) string {
 // CodeNames lists the names of the errors.
 func CodeNames() []string { return slices.Sorted(maps.Values(codeNames)) }
 
-// CodeNamed returns the error with a name, in any case.
+// CodeNamed looks up an error code by name, ignoring case.
 func CodeNamed(name string) (wire.Code, bool) {
 	for code, known := range codeNames {
 		if strings.EqualFold(name, known) {
@@ -77,7 +77,7 @@ func CodeNamed(name string) (wire.Code, bool) {
 	return 0, false
 }
 
-// EventName is the name of an event in Java.
+// EventName returns the Java client's name for an event type.
 func EventName(t wire.EventType) string {
 	switch t {
 	case wire.EventNodeCreated:

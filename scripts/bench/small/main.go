@@ -1,6 +1,5 @@
-// Command small is the smallest program that gets a znode with go-zookeeper: it
-// connects, gets and prints. It is what 'zooctl get' is measured against, and does
-// none of what that does for its user.
+// Command small is a minimal go-zookeeper program that connects, reads a znode and prints it. It is the
+// benchmark baseline for 'zooctl get'.
 package main
 
 import (

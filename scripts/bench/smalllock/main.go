@@ -1,6 +1,6 @@
-// Command smalllock shows the floor of 'zooctl lock run' as a single binary with a watchdog. It is linked with all of
-// zooctl, and starts its watchdog, but gives that nothing to do. It runs a command under go-zookeeper's lock, without
-// flags, a lease or the handling of signals.
+// Command smalllock gives a lower bound for the run time of 'zooctl lock run' as a single binary with a
+// watchdog. It links all of zooctl and starts a watchdog that has nothing to do. It runs a command under
+// go-zookeeper's lock, with no flag parsing, lease or signal handling.
 package main
 
 import (
@@ -20,7 +20,7 @@ import (
 func main() {
 	debug.SetGCPercent(200) // as zooctl does
 
-	if len(os.Args) != 4 { // also in a watchdog that has not recognised itself
+	if len(os.Args) != 4 { // also stops a watchdog process that failed to detect its role
 		fmt.Fprintln(os.Stderr, "usage: smalllock HOST:PORT,… PATH COMMAND")
 		os.Exit(64)
 	}
@@ -42,6 +42,6 @@ func run(servers, path string, watchdog, job *exec.Cmd) error {
 	if err = zk.NewLock(c, path, zk.WorldACL(zk.PermAll)).Lock(); err == nil {
 		err = job.Run()
 	}
-	c.Close() // frees the lock
+	c.Close() // releases the lock
 	return errors.Join(err, <-watched)
 }

@@ -1,7 +1,5 @@
-// Command spread measures how evenly a pool spreads tasks over its workers. For tasks of
-// very different length it prints how long the pool takes for all of them, and how long the
-// same workers would take if each task were given to a random one, or to each in turn,
-// without any cost for giving it: the sum of the worker that has the most.
+// Command spread measures how evenly a pool distributes tasks over its workers. For tasks of very different
+// lengths, it compares the pool's total time with the ideal makespan of random and round-robin assignment.
 //
 //	go run ./scripts/bench/spread
 package main
@@ -42,7 +40,7 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = cluster.Down(ctx, false) }() // it ends with this process at the latest
+	defer func() { _ = cluster.Down(ctx, false) }() // the cluster cannot outlive this process anyway
 	random := make([]float64, rounds)
 	inTurn := make([]float64, rounds)
 	share := make([]float64, rounds)
@@ -50,7 +48,7 @@ func run(ctx context.Context) error {
 		dice := rand.New(rand.NewPCG(uint64(i), 0))
 		skewed, equal := make([]time.Duration, tasks), make([]time.Duration, tasks)
 		for j := range tasks {
-			skewed[j] = time.Duration(25*min(1/(1-dice.Float64()), 60)) * time.Millisecond // Pareto's: few have most of the work
+			skewed[j] = time.Duration(25*min(1/(1-dice.Float64()), 60)) * time.Millisecond // Pareto distribution: a few tasks hold most of the work
 			equal[j] = 20 * time.Millisecond
 		}
 		took, _, err := spread(ctx, status.Servers, "/skewed"+strconv.Itoa(i), skewed)
@@ -92,7 +90,7 @@ func spread(ctx context.Context, servers []string, path string, long []time.Dura
 	if err != nil {
 		return 0, nil, err
 	}
-	defer func() { _ = c.Close() }() // nothing depends on it
+	defer func() { _ = c.Close() }() // best effort
 	ctx, stop := context.WithCancel(ctx)
 	var fleet sync.WaitGroup
 	defer fleet.Wait()

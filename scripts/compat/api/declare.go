@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// declare returns what a package exports as declarations without bodies. Types that are
-// not exported are there if an exported declaration names them. It also returns the paths that they import.
+// declare returns a package's exported declarations without function bodies, and the import paths that they
+// need. It includes the unexported types that those declarations refer to.
 func declare(pkg *types.Package) ([]byte, []string, error) {
 	s := newSource(pkg.Name())
 	s.self = pkg
@@ -29,7 +29,7 @@ func declare(pkg *types.Package) ([]byte, []string, error) {
 	return text, slices.Sorted(maps.Keys(s.imports)), err
 }
 
-// names reports whether the text so far has the name of a type.
+// mentionsType reports whether o is a type whose name appears in the source generated so far.
 func (s *source) names(o types.Object) bool {
 	_, ok := o.(*types.TypeName)
 	return ok && regexp.MustCompile(`(^|[^.\w])`+o.Name()+`\b`).Match(s.body.Bytes())
@@ -73,8 +73,8 @@ func (s *source) parameters(list *types.TypeParamList) string {
 	return "[" + strings.Join(all, ", ") + "]"
 }
 
-// public returns t without the fields that users cannot name. One field stands for all of
-// them, and keeps the struct from being compared if they do.
+// withoutUnexportedFields replaces the unexported, non-embedded fields of a struct type with one blank field.
+// That field preserves whether the struct is comparable.
 func public(t types.Type) types.Type {
 	all, ok := t.(*types.Struct)
 	if !ok {

@@ -1,9 +1,9 @@
-// Command api describes what the packages of this module export, except the internal ones and those
-// below scripts. It runs in the root of the tree that it describes, and prints one of these:
+// Command api prints the exported API of this module, excluding internal packages and those under scripts.
+// Run it in the module root with one of these arguments:
 //
-//	names         a line for each name
-//	declarations  the packages without bodies, as a txtar archive, for apidiff
-//	uses          a Go file that uses each name
+//	names         one line per exported name
+//	declarations  a txtar archive of the packages without function bodies, for apidiff
+//	uses          a Go file that uses every exported name
 package main
 
 import (
@@ -40,7 +40,8 @@ func main() {
 	}
 }
 
-// declarations also has the internal packages whose types the others name.
+// declarations returns the declarations of packages as a txtar archive. It includes the internal packages
+// whose types they refer to.
 func declarations(packages []loaded) ([]byte, error) {
 	var archive bytes.Buffer
 	for i := 0; i < len(packages); i++ {
@@ -76,11 +77,11 @@ func uses(packages []loaded) ([]byte, error) {
 
 type loaded struct {
 	*types.Package
-	dir      string // below the module's root
+	dir      string // relative to the module root
 	importer types.Importer
 }
 
-// load returns the packages as their importers see them.
+// load loads the module's public packages from the compiler's export data.
 func load() ([]loaded, error) {
 	list := exec.Command("go", "list", "-deps", "-export", "-f", "{{.ImportPath}}\t{{.Export}}\t{{.Name}}\t{{if .Module}}{{if .Module.Main}}{{.Module.Path}}{{end}}{{end}}", "./...")
 	list.Stderr = os.Stderr

@@ -11,9 +11,9 @@ import (
 	"slices"
 )
 
-// source is a Go file that grows, with the imports that it needs.
+// source builds a Go file and tracks the imports that it needs.
 type source struct {
-	name    string // of its package
+	name    string // package name
 	self    *types.Package
 	body    bytes.Buffer
 	imports map[string]string // from path to name
@@ -23,7 +23,7 @@ func newSource(name string) *source { return &source{name: name, imports: map[st
 
 func (s *source) printf(format string, args ...any) { fmt.Fprintf(&s.body, format, args...) }
 
-// pkg is the name of a package in this file, and "" for the file's own.
+// pkg returns the qualifier for p, adding an import if necessary. It returns "" for the file's own package.
 func (s *source) pkg(p *types.Package) string {
 	if p == s.self {
 		return ""

@@ -52,7 +52,7 @@ func (s *source) members(o *types.TypeName, generic bool) {
 	}
 }
 
-// unnameable finds the parts of a type that another module cannot write.
+// unnameable matches type expressions that cannot be written in another module.
 var unnameable = regexp.MustCompile(`INTERNAL|PUBLIC\.[a-z_]|(struct|interface)\{[^}]`)
 
 // assign uses an expression as a value of type t, if another module can name that type.
@@ -80,7 +80,7 @@ func exported(pkg *types.Package) []types.Object {
 	return all
 }
 
-// arguments are types for the parameters of a generic type or function.
+// typeArguments returns a type argument list that instantiates every type parameter with int.
 func arguments(list *types.TypeParamList) string {
 	if list.Len() == 0 {
 		return ""

@@ -1,5 +1,5 @@
-// Package raw speaks ZooKeeper's protocol for the programs that test and measure servers. It does
-// nothing by itself: no ping, no reconnect, no repetition and no deadline.
+// Package raw is a minimal ZooKeeper protocol client for server tests and benchmarks. It has no automatic
+// pings, reconnects, retries or deadlines.
 package raw
 
 import (
@@ -19,7 +19,7 @@ const maxFrame = 64 << 20
 var (
 	// ErrExpired means that the server does not know the session of a handshake.
 	ErrExpired = errors.New("the session has expired")
-	// ErrEnded means that the server has ended the connection.
+	// ErrEnded means that the server closed the connection.
 	ErrEnded = errors.New("the server ended the connection")
 )
 
@@ -51,7 +51,7 @@ func Dial(ctx context.Context, addr string, timeout time.Duration) (*Conn, error
 // Read implements io.Reader.
 func (c *Conn) Read(b []byte) (int, error) { return c.in.Read(b) }
 
-// Hello opens a session, or resumes the one that req names.
+// Hello performs the connect handshake, which opens a session or resumes req.SessionID.
 func (c *Conn) Hello(req wire.ConnectRequest) (wire.ConnectResponse, error) {
 	var resp wire.ConnectResponse
 	if req.Password == nil {
@@ -95,8 +95,8 @@ func (c *Conn) Send(op wire.Op, body []byte) (int32, error) {
 	return h.Xid, err
 }
 
-// Receive returns the reply with an xid. onEvent gets the events before it; if it is nil, an event is
-// an error.
+// Receive returns the reply with the given xid. It passes watch events that arrive first to onEvent. If
+// onEvent is nil, an event is an error.
 func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
 	for {
 		var r Reply
@@ -119,7 +119,7 @@ func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
 	}
 }
 
-// Call is Send and Receive. A request of nil has no body.
+// Call sends a request and waits for its reply. request may be nil if the operation has no body.
 func (c *Conn) Call(op wire.Op, request wire.Record, onEvent func(Reply) error) (Reply, error) {
 	var body []byte
 	if request != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
-// Commands returns what a page runs, for a bash without a terminal: its setups, the writing of its files, and
-// each command. What is typed at a command's own prompt becomes its stdin.
+// Commands converts a page's setup scripts, file blocks and commands into commands for a non-interactive
+// bash. Input typed at a command's own prompt is piped to its stdin.
 func Commands(page string) ([]string, error) {
 	blocks, err := parse(page)
 	var all []string

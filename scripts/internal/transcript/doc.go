@@ -1,22 +1,23 @@
-// Package transcript checks that the transcripts of a Markdown page are true. It types their commands
-// into bash on a terminal, with a home folder and an ensemble of the page's own, and compares the screen.
+// Package transcript verifies the terminal transcripts in a Markdown page. It types their commands into bash
+// on a pseudo-terminal and compares the output. Each page gets its own home directory and ensemble.
 //
-// A transcript is a fenced block of the language "console", or with a line that begins with "$ ". Text
-// after "$ ", "> ", the prompt of zooctl's shell or "[y/N] " is typed, and so is ^C. A command must
-// succeed, unless "echo $?" follows. A block that ends in zooctl's shell without "exit" leaves the
-// shell open, for later blocks and other terminals.
+// A transcript is a fenced code block that has the language "console" or contains a line starting with "$ ".
+// Text after "$ ", "> ", the prompt of zooctl's shell or "[y/N] " is input, and so is ^C. A command must
+// succeed unless "echo $?" follows it. A block that ends in zooctl's shell without "exit" leaves the shell
+// open, for later blocks and other terminals.
 //
-// Times, durations, ids and addresses match others of their kind. "…" matches any text, and alone on a
-// line any number of lines. The number of spaces between words does not matter.
+// Times, durations, IDs and addresses match any value of the same kind. "…" matches any text or, alone on a
+// line, any number of lines. The amount of whitespace between words is ignored.
 //
-// Comments, which readers do not see, stand before a block:
+// HTML comments before a block control how it runs:
 //
-//	<!-- not run: REASON -->    the block cannot run here
-//	<!-- varies: REGEXP -->     further text that differs between runs
-//	<!-- terminal: 2 -->        the block is on that terminal; it may begin with output or ^C
-//	<!-- keeps running -->      the last command has not ended
-//	<!-- file: NAME -->         the block is no transcript, but the text of an executable file
-//	<!-- setup: SCRIPT -->      bash runs these lines first
+//	<!-- not run: REASON -->    skip the block
+//	<!-- varies: REGEXP -->     matching text may differ between runs
+//	<!-- terminal: 2 -->        use that terminal; the block may start with output or ^C
+//	<!-- keeps running -->      do not wait for the last command to exit
+//	<!-- file: NAME -->         write the block to an executable file instead of running it
+//	<!-- setup: SCRIPT -->      run SCRIPT in bash first
 //
-// In a setup, $REPOSITORY is the top folder, and "stub FILE [LINE]" writes a program of one line.
+// In a setup script, $REPOSITORY is the repository root, and "stub FILE [LINE]" writes a one-line shell
+// script.
 package transcript

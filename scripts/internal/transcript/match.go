@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// placeholders replace what differs between runs, in the page and on the screen alike.
+// placeholders replace values that vary between runs, in both expected and actual output.
 var placeholders = []struct {
 	text *regexp.Regexp
 	name string
@@ -35,7 +35,7 @@ func normalize(lines []string, varies []*regexp.Regexp) []string {
 	return normal
 }
 
-// matches reports whether the screen shows what the page does.
+// matches reports whether the actual output, screen, matches the expected output, page.
 func matches(page, screen []string, varies []*regexp.Regexp) bool {
 	var pattern strings.Builder
 	for _, line := range normalize(page, varies) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// block is a transcript, with the comments before it.
+// block is a transcript and the directives that precede it.
 type block struct {
 	line         int // the index of its first line in the page
 	indent       string
@@ -19,12 +19,12 @@ type block struct {
 	keepsRunning bool
 }
 
-// step is one input, and what the screen shows until the next one.
+// step is one input and the output expected before the next input.
 type step struct {
 	line   int    // the index in the page of the first line of output
 	keys   string // empty where a block begins with output
 	output []string
-	prompt string // what ends the output; empty for the command that keeps running
+	prompt string // expected prompt after the output; empty if the command keeps running
 }
 
 var (

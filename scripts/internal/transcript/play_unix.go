@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// Difference is output that a page shows wrongly.
+// Difference is a mismatch between the output in a page and the actual output.
 type Difference struct {
-	Line         int // in the page, from 1
+	Line         int // 1-based line number in the page
 	Page, Screen []string
 	indent       string
 }
@@ -21,7 +21,7 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%d: the page has\n\t%s\nbut the screen has\n\t%s", d.Line, strings.Join(d.Page, "\n\t"), strings.Join(d.Screen, "\n\t"))
 }
 
-// Correct returns the page with the screen's output in the place of each difference.
+// Correct returns page with each mismatch replaced by the actual output.
 func Correct(page string, differences []Difference) string {
 	lines := strings.Split(page, "\n")
 	for _, d := range slices.Backward(differences) {
@@ -47,8 +47,8 @@ func Count(page string) (run, notRun int, err error) {
 	return run, notRun, err
 }
 
-// Play runs the transcripts of a page in their order. It continues after wrong output, and stops with
-// an error at a command that fails, hangs or leaves another prompt than the page shows.
+// Play runs the transcripts of a page in order. It continues after mismatched output, but returns an error if
+// a command fails, hangs or ends at an unexpected prompt.
 func (s *Sandbox) Play(page string) ([]Difference, error) {
 	blocks, err := parse(page)
 	if err != nil {

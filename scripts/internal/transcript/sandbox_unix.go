@@ -20,7 +20,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Main is the TestMain of a package that uses a Sandbox. The test program is the sandbox's zooctl.
+// Main implements TestMain for a package that uses a Sandbox. The test binary doubles as zooctl inside the
+// sandbox.
 func Main(m *testing.M) int {
 	if code, ok := localcluster.Child(); ok {
 		return code
@@ -33,14 +34,14 @@ func Main(m *testing.M) int {
 
 const asZooctl = "TRANSCRIPT_IS_ZOOCTL"
 
-// shownHome is what pages show in the place of the sandbox's folder.
+// shownHome replaces the sandbox's home directory in output.
 const shownHome = "/home/ann"
 
-// Sandbox is a home folder with the local cluster dev of one server, which zooctl uses by default. Its
-// processes and files end with the test.
+// Sandbox is a temporary home directory with a one-server local cluster, dev, as zooctl's default ensemble.
+// Its processes and files are removed when the test finishes.
 type Sandbox struct {
 	Home     string        // also the working directory; programs in its bin are first on the PATH
-	Patience time.Duration // the longest wait for a command
+	Patience time.Duration // timeout for each command
 
 	t         *testing.T
 	bash      string
@@ -54,7 +55,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 	s := &Sandbox{t: t, bash: testkind.Program(t, "bash"), Patience: time.Minute, terminals: map[string]*terminal{}}
 	home, err := os.MkdirTemp("", "ann") // t.TempDir is too long for the supervisor's socket
 	if err == nil {
-		home, err = filepath.EvalSymlinks(home) // as programs print it
+		home, err = filepath.EvalSymlinks(home) // programs print the resolved path
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +72,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 		asZooctl + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
-	testport.HoldUsual(t) // or the clusters that a page starts would take it
+	testport.HoldUsual(t) // keep the page's clusters off the default port
 	port, err := testport.Reserve()
 	if err != nil {
 		t.Fatal(err)
@@ -99,8 +100,8 @@ func (s *Sandbox) Command(args ...string) *exec.Cmd {
 	return c
 }
 
-// Run runs a script without a terminal, and stops at the first command that fails. The error has the
-// output. What the script starts in the background lives as long as the sandbox.
+// Run runs a script with 'bash -e' and no terminal. Any error includes the script's output. Background
+// processes keep running until the sandbox is removed.
 func (s *Sandbox) Run(script string) error {
 	log, err := os.CreateTemp(s.Home, ".output") // a pipe would wait for background processes
 	if err != nil {
@@ -121,7 +122,7 @@ func (s *Sandbox) Run(script string) error {
 	return nil
 }
 
-// killProcesses ends the commands that were started in the sandbox.
+// killProcesses kills the processes that were started in the sandbox.
 func (s *Sandbox) killProcesses() {
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		left := testproc.WithEnvironment("HOME=" + s.Home + "\x00")
@@ -129,7 +130,7 @@ func (s *Sandbox) killProcesses() {
 			return
 		}
 		for _, p := range left {
-			_ = syscall.Kill(p.PID, syscall.SIGKILL) // it may have ended since
+			_ = syscall.Kill(p.PID, syscall.SIGKILL) // it may already have exited
 		}
 	}
 	s.t.Error("processes of the sandbox survive SIGKILL")
@@ -137,7 +138,7 @@ func (s *Sandbox) killProcesses() {
 
 func (s *Sandbox) remove() {
 	s.killProcesses()
-	if err := s.Run("zooctl cluster down --all"); err != nil { // supervisors have an environment of their own
+	if err := s.Run("zooctl cluster down --all"); err != nil { // killProcesses misses supervisors, which have a different environment
 		s.t.Error(err)
 	}
 	if err := os.RemoveAll(s.Home); err != nil {

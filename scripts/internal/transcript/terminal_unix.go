@@ -12,10 +12,10 @@ import (
 	"github.com/creack/pty"
 )
 
-// columns is the width of the terminal, which is that of the manual's text.
+// columns is the terminal width. It matches the manual's line width.
 const columns = 100
 
-// statusMark is a part of bash's prompt: it gives the exit status, and tells the prompt from output.
+// statusMark is embedded in bash's prompt. It carries the exit code and distinguishes the prompt from output.
 const statusMark = `\001$?\002`
 
 var (
@@ -28,9 +28,9 @@ var (
 // terminal is an interactive bash.
 type terminal struct {
 	master  *os.File
-	chunks  chan []byte // closed when bash has ended
+	chunks  chan []byte // closed when bash exits
 	unread  string      // the output since the last step
-	echo    string      // what the terminal repeats of the last keys
+	echo    string      // expected echo of the last input
 	waiting string      // the prompt at which the last step has ended
 }
 
@@ -38,7 +38,7 @@ type terminal struct {
 type screen struct {
 	lines  []string
 	prompt string // empty while a command runs
-	status string // of the last command, at bash's prompt
+	status string // exit code of the last command; set only at bash's prompt
 }
 
 func (s *Sandbox) openTerminal() (*terminal, error) {
@@ -52,10 +52,10 @@ func (s *Sandbox) openTerminal() (*terminal, error) {
 	go t.read()
 	s.t.Cleanup(func() {
 		s.killProcesses()
-		_ = bash.Process.Kill() // it has ended already where there is a /proc
+		_ = bash.Process.Kill() // for systems without /proc, where killProcesses may miss it
 		_ = bash.Wait()         // reports the signal
 		master.Close()
-		for range t.chunks { // until read has ended
+		for range t.chunks { // drain until read returns
 		}
 	})
 	_, err = t.await(func(s screen) bool { return s.prompt != "" }, s.Patience)

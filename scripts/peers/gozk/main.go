@@ -1,9 +1,9 @@
-// Command gozk does with the Go client go-zookeeper what a program does with
-// ZooKeeper, and prints what came of it, one line for each operation.
+// Command gozk performs typical ZooKeeper operations with go-zookeeper and prints one result line per
+// operation.
 //
 //	gozk HOST:PORT,HOST:PORT,HOST:PORT
 //
-// It omits what varies between runs: times, session ids and addresses. It prints zxids, which the test
+// It omits times, session IDs and addresses, which vary between runs. It prints zxids, which the test
 // replaces by their rank.
 package main
 
@@ -60,7 +60,7 @@ func run(out io.Writer, servers []string) error {
 	return nil
 }
 
-// connect returns when there is a session.
+// connect opens a session and waits until it is established.
 func connect(servers []string) (*zk.Conn, error) {
 	c, events, err := zk.Connect(servers, 10*time.Second, zk.WithLogInfo(false), zk.WithLogger(quiet{}))
 	if err != nil {
@@ -85,7 +85,7 @@ type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
 
-// peer is one run: a session, and the servers for further ones.
+// peer holds the state of a run: the main session, and the server addresses for opening more sessions.
 type peer struct {
 	*zk.Conn
 	transcript
@@ -151,7 +151,7 @@ func (p *peer) writing() error {
 	p.result(fmt.Sprint("get a million bytes: ", bytes.Equal(got, big)), err)
 	var all sync.WaitGroup
 	for range 50 {
-		all.Go(func() { _, _ = p.Set("/g/e", []byte("y"), -1) }) // what came of them is seen next
+		all.Go(func() { _, _ = p.Set("/g/e", []byte("y"), -1) }) // the Stat printed below shows the result
 	}
 	all.Wait()
 	p.exists("fifty sets at once", "/g/e")
@@ -219,7 +219,7 @@ func (p *peer) multi() error {
 	return p.deleteAll("/m")
 }
 
-// words asks what go-zookeeper asks without a session.
+// fourLetterWords exercises go-zookeeper's support for four-letter words.
 func (p *peer) words() error {
 	p.printf("ruok: %v", zk.FLWRuok(p.servers, waitTimeout))
 	return nil

@@ -14,7 +14,7 @@ type transcript struct{ out io.Writer }
 
 func (t transcript) printf(format string, args ...any) { fmt.Fprintf(t.out, format+"\n", args...) }
 
-// result writes down an operation that gives nothing but an error.
+// result records whether an operation succeeded.
 func (t transcript) result(label string, err error) {
 	if err != nil {
 		t.printf("%s: failed: %v", label, err)
@@ -64,8 +64,8 @@ func (p *peer) exists(label, path string) {
 	p.result(fmt.Sprintf("%s %t", label, there), err)
 }
 
-// children sorts the names, which the protocol leaves unordered. It omits what earlier programs changed at the
-// root and in /zookeeper.
+// children records the sorted children of path. It omits the Stat of / and /zookeeper, which earlier programs
+// may have changed.
 func (p *peer) children(label, path string) {
 	names, st, err := p.Children(path)
 	if err == nil {

@@ -12,10 +12,11 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// watches are those that were set, by name, in the order of their names.
+// watches maps a label to the channel of a pending watch.
 type watches map[string]<-chan zk.Event
 
-// fired records which watches have fired. It first makes a write: all earlier events arrive before its reply.
+// recordFired records which watches have fired. It first triggers a watch of its own and waits for that
+// event, because all earlier events arrive before it.
 func (p *peer) fired(label string, w watches) error {
 	p.fences++
 	fence := fmt.Sprintf("/fence-%d", p.fences)
@@ -45,7 +46,7 @@ func (p *peer) fired(label string, w watches) error {
 	return p.Delete(fence, -1)
 }
 
-// watch sets one watch of each kind on path, as far as the server lets it.
+// watch sets a data, an exists and a child watch on path. It skips those whose request fails.
 func (p *peer) watch(w watches, path string) {
 	_, _, c, err := p.GetW(path)
 	w.add("data of "+path, c, err)
@@ -130,7 +131,7 @@ func (p *peer) locks() error {
 	p.result("first", first.Lock())
 	p.result("first again", first.Lock())
 	got := make(chan error, 1)
-	go func() { got <- second.LockWithData([]byte("second")) }() // ends with the lock or the session
+	go func() { got <- second.LockWithData([]byte("second")) }() // returns when the lock is acquired or the session is closed
 	for n, end := 0, time.Now().Add(waitTimeout); n < 2; {
 		names, _, err := p.Children("/lock/of/two")
 		if err != nil || time.Now().After(end) {

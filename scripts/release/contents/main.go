@@ -1,5 +1,5 @@
-// Command contents writes the licences of all that is linked into a program, and its SBOM. Run it in the clone
-// that built the program:
+// Command contents writes the third-party licence file and the SBOM for an executable. Run it in the checkout
+// from which the executable was built:
 //
 //	go run ./scripts/release/contents PROGRAM LICENSES SBOM
 package main

@@ -1,4 +1,5 @@
-// Package control is the dialogue of 'zooctl cluster control', as docs/control.md describes it.
+// Package control implements the JSON Lines protocol of 'zooctl cluster control', which test frameworks use
+// to start ensembles and inject faults. See docs/control.md.
 package control
 
 import (
@@ -17,21 +18,23 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// protocol changes only if a binding that works would break. New ops and fields leave it as it is.
+// protocolVersion changes only if an existing client would break. Adding operations or fields does not change
+// it.
 const protocol = 1
 
 // maxLine limits a request, in bytes.
 const maxLine = 64 << 10
 
-// Options is what the dialogue needs of the command line.
+// Options holds the dependencies that the command passes to [Serve].
 type Options struct {
 	Getenv    func(string) string
-	Variables []string                                         // in which programs look for a connection string
-	Records   func([]traffic.Event) ([]json.RawMessage, error) // as proxy -o json prints them
+	Variables []string                                         // environment variables to set to the connection string
+	Records   func([]traffic.Event) ([]json.RawMessage, error) // encodes events like 'proxy -o json'
 	OpenSeed  func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error)
 }
 
-// dialogue belongs to the goroutine of [Serve], which carries the requests out in their order.
+// controller holds the protocol state. It is owned by the goroutine that runs [Serve], which executes
+// requests in order.
 type dialogue struct {
 	Options
 
@@ -47,13 +50,14 @@ type dialogue struct {
 // fields is a JSON object.
 type fields map[string]any
 
-// Serve answers the lines of in until they or ctx end. Then it removes all that they have started.
+// Serve reads requests from in and writes replies to out, until EOF or until the context is cancelled. It
+// then removes all ensembles that the requests started.
 func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error {
 	ctx, cancel := context.WithCancelCause(parent)
 	defer cancel(nil)
 	d := &dialogue{Options: o, replies: make(chan fields), waitSlots: make(chan struct{}, maxWaits)}
 	written := make(chan struct{})
-	go func() { // ends with the replies, or at a failed write
+	go func() { // exits when replies is closed or a write fails
 		defer close(written)
 		if err := writeLines(out, d.replies); err != nil {
 			cancel(err)
@@ -69,7 +73,7 @@ func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error
 	close(d.replies)
 	select {
 	case <-written:
-	case <-ctx.Done(): // nobody may read
+	case <-ctx.Done(): // the client may have stopped reading
 	}
 	return cmp.Or(context.Cause(ctx), err, removal)
 }
@@ -81,7 +85,8 @@ func version() string {
 	return "dev"
 }
 
-// answerLines returns nil at the end of in, whose reads must end with ctx.
+// answerLines handles requests until EOF, and then returns nil. Reads from in must unblock when ctx is
+// cancelled.
 func (d *dialogue) answerLines(ctx context.Context, in io.Reader) error {
 	lines := bufio.NewReaderSize(in, maxLine+1)
 	for ctx.Err() == nil {

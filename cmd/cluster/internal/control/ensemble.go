@@ -13,17 +13,17 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// patience bounds an operation on servers.
+// operationTimeout limits each operation that involves the servers.
 const patience = 3 * time.Minute
 
-// ensemble is a temporary cluster, which ends with this process at the latest.
+// ensemble is a temporary cluster. It never outlives this process.
 type ensemble struct {
 	cluster *localcluster.Cluster
 	servers []string
 	seeded  bool
-	super   string    // USER:PASSWORD, to delete whatever a test has made; empty if seeded
-	admin   *ops.Conn // or nil
-	faultBy *scope    // that has changed its servers, or nil
+	super   string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if seeded
+	admin   *ops.Conn // opened on demand by asAdmin
+	faultBy *scope    // the scope that injected server faults, or nil
 }
 
 func (d *dialogue) up(ctx context.Context, r *request) (fields, error) {
@@ -61,7 +61,8 @@ func (d *dialogue) up(ctx context.Context, r *request) (fields, error) {
 	return fields{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
 }
 
-// isMissingFile catches an absolute path that --seed would read from the current ensemble, which a test has not chosen.
+// isMissingFile reports whether seed is an absolute path that is not a local file. --seed would treat it as a
+// znode path on the user's current ensemble, which the test did not ask for.
 func isMissingFile(seed string) bool {
 	if !strings.HasPrefix(seed, "/") {
 		return false
@@ -96,7 +97,7 @@ func (d *dialogue) removeEnsemble(ctx context.Context, id int64) error {
 	return e.cluster.Down(ctx, false)
 }
 
-// asAdmin runs f on a session past the proxies. f must be safe to repeat.
+// asAdmin runs f on a session that bypasses the proxies. f may be retried, so it must be idempotent.
 func (e *ensemble) asAdmin(ctx context.Context, f func(*ops.Conn) error) error {
 	interrupted := func(err error) bool {
 		return errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrOutcomeUnknown) || (e.admin != nil && ops.Transient(err))
@@ -122,7 +123,8 @@ func (e *ensemble) dial(ctx context.Context) (*ops.Conn, error) {
 	return ops.Dial(ctx, cfg)
 }
 
-// closeAdmin comes before each fault of servers, which could leave the session waiting for one that is paused.
+// closeAdmin closes the admin session. Call it before each server fault, or the session could hang on a
+// paused server.
 func (e *ensemble) closeAdmin() {
 	if e.admin != nil {
 		_ = e.admin.Close() // the session owns nothing

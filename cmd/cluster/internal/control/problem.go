@@ -23,7 +23,8 @@ func usageErrorf(format string, args ...any) error {
 	return &problem{Code: exit.Usage, Message: fmt.Sprintf(format, args...)}
 }
 
-// problemOf leaves out the hints of the command line: they name flags and clusters that a test does not have.
+// toReplyError converts err for a reply. It drops command-line hints, which refer to flags and clusters that
+// a test does not have.
 func problemOf(err error) *problem {
 	if p, ok := errors.AsType[*problem](err); ok {
 		return p

@@ -28,7 +28,7 @@ const Synopsis = `  up [size] [tick] [engine] [seed]    start an ensemble
   down ensemble                       remove the ensemble`
 
 type operation struct {
-	required, optional string // names of fields
+	required, optional string // space-separated field names
 	run                func(*dialogue, context.Context, *request) (fields, error)
 }
 
@@ -76,13 +76,14 @@ type request struct {
 	After    int64   `json:"after"`
 }
 
-// fieldTypes words the types of the fields for messages. The others are strings.
+// fieldTypes describes field types for error messages. Fields that are not listed are strings.
 var fieldTypes = map[string]string{
 	"ensemble": "a whole number", "scope": "a whole number", "fault": "a whole number", "size": "a whole number", "after": "a whole number",
 	"chroot": "true or false", "optional": "true or false", "servers": `a list such as ["leader", 2]`, "session": `a string such as "0x1a2b"`,
 }
 
-// word is a string or a number. Of any other value it has the JSON, which its user refuses.
+// stringOrNumber is a JSON string or number. For any other value it holds the raw JSON, which is rejected
+// where the field is used.
 type word string
 
 func (w *word) UnmarshalJSON(text []byte) error {
@@ -92,7 +93,7 @@ func (w *word) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// duration reads a time such as "200ms", or a number of seconds.
+// duration parses a duration such as "200ms", or a number of seconds. It returns absent if w is empty.
 func (w word) duration(field string, absent time.Duration) (time.Duration, error) {
 	if w == "" {
 		return absent, nil
@@ -104,7 +105,8 @@ func (w word) duration(field string, absent time.Duration) (time.Duration, error
 	return d, nil
 }
 
-// parseRequest returns the id, as far as there is one, also with an error.
+// parseRequest parses and validates a request. Even on error it returns a request, with the ID if one was
+// found.
 func parseRequest(line []byte) (*request, error) {
 	var given map[string]json.RawMessage
 	if json.Unmarshal(line, &given) != nil || given == nil {
@@ -115,7 +117,7 @@ func parseRequest(line []byte) (*request, error) {
 		return &request{}, usageErrorf("id is missing: want a number or a string")
 	}
 	r := &request{ID: given["id"]}
-	_ = json.Unmarshal(given["op"], &r.Op) // what is no string names no operation
+	_ = json.Unmarshal(given["op"], &r.Op) // a non-string leaves Op empty, which is rejected below
 	op, ok := operations[r.Op]
 	if !ok {
 		return r, usageErrorf("%q is no op: want one of %s", r.Op, strings.Join(slices.Sorted(maps.Keys(operations)), ", "))
@@ -145,7 +147,8 @@ func isID(value json.RawMessage) bool {
 	return len(value) > 0 && strings.IndexByte(`"-0123456789`, value[0]) >= 0
 }
 
-// leadingID finds the id in the intact beginning of a line, so that its sender does not wait for ever.
+// leadingID extracts the ID from the valid prefix of a malformed line, so that the client does not wait
+// forever for its reply.
 func leadingID(line []byte) json.RawMessage {
 	decoder := json.NewDecoder(bytes.NewReader(line))
 	if first, err := decoder.Token(); err != nil || first != json.Delim('{') {

@@ -10,13 +10,13 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
 )
 
-// maxWaits bounds the requests that wait for a rule at one time.
+// maxWaits limits the number of concurrent await requests.
 const maxWaits = 1000
 
 // errRepliesLater is the result of an operation that sends its reply itself.
 var errRepliesLater = errors.New("the reply comes later")
 
-// scopeRule is a rule with its scope. It stays known until that ends.
+// scopeRule is a fault rule and the scope that owns it. Its ID stays valid until the scope is closed.
 type scopeRule struct {
 	*fixture.Rule
 
@@ -51,7 +51,7 @@ func (d *dialogue) awaitRule(ctx context.Context, r *request) (fields, error) {
 	default:
 		return nil, &problem{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxWaits)}
 	}
-	d.waits.Go(func() { // ends with the scope
+	d.waits.Go(func() { // exits at the latest when the scope is closed
 		err := rule.Wait(rule.scope.waiting, limit)
 		d.reply(ctx, r.ID, rule.counts(), err)
 		<-d.waitSlots

@@ -15,20 +15,20 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// keptHistory is how many faults of servers and sessions a report lists.
+// maxHistory is the number of recent server and session faults that a report lists.
 const keptHistory = 20
 
-// errClosed ends the waits of a scope.
+// errClosed is the reply to await requests that are still pending when their scope is closed.
 var errClosed = &problem{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
 
-// scope is what one test has of an ensemble.
+// scope is one test's view of an ensemble: a chroot, a proxy and the injected faults.
 type scope struct {
 	id       int64
 	ensemble *ensemble
-	chroot   string // or ""
+	chroot   string // empty if there is no chroot
 	proxy    *fixture.Proxy
-	faults   []int64  // numbers of its rules
-	history  []string // its faults of servers and sessions
+	faults   []int64  // IDs of the scope's rules
+	history  []string // server and session faults, for the report
 
 	waiting  context.Context
 	endWaits context.CancelCauseFunc
@@ -75,7 +75,7 @@ func (s *scope) createChroot(ctx context.Context) error {
 		if _, err := conn.Create(ctx, s.chroot, nil, ops.CreateOptions{}); !errors.Is(err, ops.ErrNodeExists) {
 			return err
 		}
-		return nil // an earlier try has made it
+		return nil // an earlier attempt created it
 	})
 }
 
@@ -137,7 +137,7 @@ func (d *dialogue) closeScope(ctx context.Context, r *request) (fields, error) {
 	return verdict, nil
 }
 
-// dropScope releases what a scope has in this process.
+// dropScope releases the scope's resources in this process. It does not change the ensemble.
 func (d *dialogue) dropScope(s *scope) {
 	s.endWaits(errClosed)
 	s.proxy.Close()
@@ -147,7 +147,8 @@ func (d *dialogue) dropScope(s *scope) {
 	}
 }
 
-// cleanUp leaves the ensemble as the next test expects it.
+// cleanUp prepares the ensemble for the next test. It undoes server faults, expires the test's sessions and
+// deletes its chroot.
 func (s *scope) cleanUp(ctx context.Context) error {
 	e := s.ensemble
 	if e.faultBy == s {
@@ -158,7 +159,7 @@ func (s *scope) cleanUp(ctx context.Context) error {
 	}
 	for _, session := range s.proxy.Sessions() {
 		_, err := e.cluster.Expire(ctx, session)
-		if errors.Is(err, localcluster.ErrNotForEngine) { // they time out
+		if errors.Is(err, localcluster.ErrNotForEngine) { // the sessions will time out instead
 			break
 		}
 		if err != nil && !errors.Is(err, localcluster.ErrNoSession) {

@@ -12,7 +12,7 @@ import (
 // serverChange is an operation on servers.
 type serverChange struct {
 	apply   func(*localcluster.Cluster, context.Context, []string) (localcluster.Status, error)
-	isFault bool // so it must hit a server
+	isFault bool // a fault must affect at least one server
 }
 
 var serverChanges = map[string]serverChange{
@@ -68,8 +68,8 @@ func (d *dialogue) changeServers(ctx context.Context, r *request) (fields, error
 	return fields{"servers": hit}, nil
 }
 
-// changedServers returns the numbers of the servers that have ended, started, paused, resumed, or lost or regained
-// all their links.
+// changedServers returns the IDs of the servers that exited, started, paused, resumed, became isolated or are
+// no longer isolated.
 func changedServers(before, after []localcluster.NodeStatus) []int {
 	type condition struct {
 		pid              int
@@ -87,7 +87,7 @@ func changedServers(before, after []localcluster.NodeStatus) []int {
 	return changed
 }
 
-// repair undoes all faults of servers.
+// repair undoes all server faults.
 func (e *ensemble) repair(ctx context.Context) error {
 	e.closeAdmin()
 	if _, err := e.cluster.Heal(ctx); err != nil {

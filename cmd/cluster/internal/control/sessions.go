@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// insteadOnApache has the rules that do the same to a session on any engine.
+// equivalentRules maps operations that need embedded servers to proxy rules that have the same effect on any
+// engine.
 var insteadOnApache = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
 
 func (d *dialogue) disturbSessions(ctx context.Context, r *request) (fields, error) {

@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// table numbers the things of one kind from 1. It gives no number twice.
+// table stores items under sequential IDs, starting at 1. IDs are never reused.
 type table[T any] struct {
 	items map[int64]T
 	last  int64

@@ -8,20 +8,23 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// MinHerd is how many sessions one change must wake to be called a herd.
+// MinHerd is the number of sessions that one change must wake to count as a thundering herd.
 const MinHerd = 5
 
 const (
-	// wavePause separates two changes on servers whose events have no zxid.
+	// wavePause is the gap after which an event is attributed to a new change. It is needed for servers that
+	// send no zxid with events.
 	wavePause = time.Second
-	// knownSessions is how many sessions of a wave are remembered, to notice the next wave.
+	// maxWaveSessions limits the sessions remembered per wave. A second event for a remembered session starts
+	// a new wave.
 	knownSessions = 64
 )
 
-// waves groups events by the change that has caused them. As in [reads], paths may displace each other.
+// waves groups watch events by the change that caused them. It is a fixed-size hash table in which colliding
+// entries evict each other.
 type waves [1 << 12]wave
 
-// wave is the events of the last change of one znode.
+// wave tracks the watch events caused by one change to one znode.
 type wave struct {
 	key      uint64
 	zxid     int64
@@ -38,10 +41,11 @@ func (h *herds) merge(from herds) {
 	h.largest = max(h.largest, from.largest)
 }
 
-// add returns what an event adds to the herds of its path.
+// add records a watch event and returns its contribution to the herd statistics of its path.
 func (all *waves) add(n *traffic.Notification) herds {
 	key := maphash.String(seed, n.Path) + uint64(n.Type)
-	// Each change has a place of its own if it has a zxid, so the events of two changes may interleave.
+	// The slot depends on the zxid, if the event has one, so interleaved events from two changes are counted
+	// separately.
 	w := &all[(key+uint64(n.Zxid))%uint64(len(all))]
 	if w.key != key || w.zxid != n.Zxid || n.Time.Sub(w.last) > wavePause || slices.Contains(w.sessions, n.Session) {
 		*w = wave{key: key, zxid: n.Zxid, sessions: w.sessions[:0]}

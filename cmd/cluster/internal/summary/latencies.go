@@ -8,9 +8,10 @@ import (
 // bucketsPerDoubling gives quantiles an error of 9 % at most.
 const bucketsPerDoubling = 8
 
-// latencies is a histogram that has only the buckets between its extremes: a summary may have 100,000 of them.
+// latencies is a logarithmic histogram. It stores only the buckets between its minimum and maximum, because a
+// summary may hold 100,000 histograms.
 type latencies struct {
-	first   int // the number of counts[0]
+	first   int // bucket number of counts[0]
 	counts  []int64
 	total   int64
 	longest time.Duration
@@ -43,7 +44,7 @@ func (l *latencies) merge(from *latencies) {
 	l.longest = max(l.longest, from.longest)
 }
 
-// quantile returns a time that the share q of the latencies does not exceed.
+// quantile returns an upper bound for the q-quantile, where q is between 0 and 1.
 func (l *latencies) quantile(q float64) time.Duration {
 	left := int64(math.Ceil(q * float64(l.total)))
 	for i, n := range l.counts {

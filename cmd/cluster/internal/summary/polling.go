@@ -8,22 +8,22 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// MinRepeats is how often one session must get the same answer again before that is called polling.
+// MinRepeats is the number of times that a session must read an unchanged result before it counts as polling.
 const MinRepeats = 10
 
-// reads remembers the last answer to each read of each session. Two reads that share a place displace each other,
-// which bounds the memory and can only hide polling.
+// readCache remembers the last result for each session, operation and path. Colliding entries evict each
+// other. This bounds memory, and can cause false negatives but no false positives.
 type reads [1 << 16]struct {
 	key, digest uint64
 	last        time.Duration // since the summary began
 	repeats     int64
-	held        polls // not counted yet, since there were too few
+	held        polls // withheld until repeats reaches MinRepeats
 }
 
-// polls counts reads that have got the same answer as the read before.
+// polls counts reads that returned the same result as the previous read.
 type polls struct {
 	count  int64
-	pauses time.Duration // before them, added up
+	pauses time.Duration // sum of the intervals before these reads
 }
 
 func (p *polls) merge(from polls) {
@@ -33,7 +33,7 @@ func (p *polls) merge(from polls) {
 
 var seed = maphash.MakeSeed()
 
-// add returns the polls to count for a read.
+// add records a read and returns the polls to add to the statistics.
 func (r *reads) add(session int64, s *traffic.Step, at time.Duration) (found polls) {
 	key := maphash.Comparable(seed, struct {
 		session int64

@@ -7,32 +7,33 @@ import (
 	"time"
 )
 
-// Report is a summary as JSON shows it.
+// Report is a snapshot of a Summary, in the form used for JSON output.
 type Report struct {
-	Type     string  `json:"type"` // "summary", among the other lines of the proxy
+	Type     string  `json:"type"` // always "summary"; distinguishes it from the proxy's other records
 	Seconds  float64 `json:"seconds"`
-	Sessions int64   `json:"sessions"` // that were opened
+	Sessions int64   `json:"sessions"` // number of sessions opened
 	Events   int64   `json:"events"`
-	Total    Figures `json:"total"` // of the requests; a multi is one
+	Total    Figures `json:"total"` // all requests; a multi counts as one
 
-	Rows    []Row     `json:"rows"` // the most frequent first, as in the other lists
+	Rows    []Row     `json:"rows"` // all three lists are in descending order
 	Polling []Polling `json:"polling"`
 	Herds   []Herd    `json:"herds"`
 }
 
-// Subject is an operation or a type of event, at a pattern.
+// Subject identifies a row by its operation or event type and its path pattern.
 type Subject struct {
 	Op      string `json:"op"`
 	Pattern string `json:"pattern,omitempty"`
 }
 
-// Row is the figures of one subject. The bytes of a part of a multi are those of its value.
+// Row holds the metrics of one subject. For an operation inside a multi, the byte counts cover only its
+// value.
 type Row struct {
 	Subject
 	Figures
 }
 
-// Figures are counts, and the latencies of the requests that were answered.
+// Figures holds request metrics. The latencies cover only requests that were answered.
 type Figures struct {
 	Count    int64            `json:"count"`
 	Errors   map[string]int64 `json:"errors,omitempty"`
@@ -43,20 +44,20 @@ type Figures struct {
 	Max      Milliseconds     `json:"max_ms,omitempty"`
 }
 
-// Milliseconds is a time, to a microsecond.
+// Milliseconds is a duration in milliseconds, with microsecond precision.
 type Milliseconds float64
 
 func milliseconds(d time.Duration) Milliseconds { return Milliseconds(d.Microseconds()) / 1000 }
 
-// Polling is reads that have got the same answer as the read before them in their session.
+// Polling describes repeated reads that returned an unchanged result to the same session.
 type Polling struct {
 	Subject
 
 	Repeats  int64        `json:"repeats"`
-	Interval Milliseconds `json:"interval_ms"` // the mean
+	Interval Milliseconds `json:"interval_ms"` // mean time between reads
 }
 
-// Herd is changes that have each woken many sessions.
+// Herd describes a thundering herd: changes that each woke many sessions.
 type Herd struct {
 	Subject
 
@@ -69,7 +70,7 @@ func (c *counters) figures() Figures {
 	return Figures{c.count, maps.Clone(c.errors), c.sent, c.received, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
 }
 
-// Report returns what has been counted.
+// Report returns the statistics collected so far.
 func (s *Summary) Report() Report {
 	s.mu.Lock()
 	defer s.mu.Unlock()

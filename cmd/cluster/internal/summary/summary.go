@@ -1,5 +1,5 @@
-// Package summary adds up the traffic of the proxy by operation and path pattern, in bounded memory, and finds
-// polling and herds.
+// Package summary aggregates proxy traffic by operation and path pattern, in bounded memory. It also detects
+// polling and thundering herds.
 package summary
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// maxRows bounds the rows of one pattern: a client can send any number as an operation.
+// maxRows limits the rows per pattern, because a client can send arbitrary opcodes.
 const maxRows = 64
 
 // Summary counts events.
@@ -22,14 +22,14 @@ type Summary struct {
 	mu               sync.Mutex
 	patterns         *pathstats.Folder[rows]
 	pathless         rows
-	total            counters // of the requests
+	total            counters // totals over all requests
 	sessions, events int64
 	reads            reads
 	waves            waves
 }
 
-// operation is what a row counts: a request, a part of one, an event, or four-letter words.
-// The zero value is all beyond maxRows.
+// operation is the key of a row: a request, an operation inside a multi, a watch event or a four-letter word.
+// The zero value is the overflow row, used once maxRows is reached.
 type operation struct {
 	kind     kind
 	op, part wire.Op
@@ -139,7 +139,7 @@ func (s *Summary) Add(event traffic.Event) {
 		c := s.at(e.Path, operation{kind: kindEvent, event: e.Type})
 		c.count, c.received = c.count+1, c.received+int64(e.Received)
 		c.herds.merge(s.waves.add(e))
-	case *traffic.Word: // servers count them among their requests
+	case *traffic.Word: // servers also count four-letter words as requests
 		s.total.count++
 		s.pathless.of(operation{kind: kindWord, word: e.Word}).count++
 	case *traffic.SessionChange:
@@ -171,7 +171,7 @@ func (s *Summary) addStep(r *traffic.Request, step *traffic.Step, o operation, s
 	}
 }
 
-// at returns counters that are valid until the next call.
+// countersFor returns the counters for a path and operation. The pointer is valid only until the next call.
 func (s *Summary) at(path string, o operation) *counters {
 	if !strings.HasPrefix(path, "/") {
 		return s.pathless.of(o)

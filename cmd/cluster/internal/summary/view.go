@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// screenRows is how many rows a terminal gets, unless the format is wide.
+// screenRows limits the rows printed to a terminal, except with -o wide.
 const screenRows = 40
 
 // View returns the report for a printer.
 func (r Report) View(p render.Printer) render.View {
-	if p.Format == "json" || p.Format == "yaml" { // one more event of the proxy's stream
+	if p.Format == "json" || p.Format == "yaml" { // print it as one more record in the proxy's stream
 		return render.Stream[Report]{Events: render.Rows([]Report{r})}
 	}
 	rows, lines := r.Rows, r.findings()
@@ -36,7 +36,7 @@ var columns = []render.Column[Row]{
 	{Name: "operation", Cell: func(r Row) any { return r.Op }},
 	{Name: "path", Cell: func(r Row) any { return cmp.Or(render.Escape(r.Pattern), "-") }},
 	{Name: "count", Cell: func(r Row) any { return r.Count }},
-	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }}, // a narrow window drops the last columns
+	{Name: "errors", Cell: func(r Row) any { return errorsText(r.Errors) }}, // placed early, because a narrow terminal drops the last columns
 	{Name: "sent", Cell: func(r Row) any { return render.Size(r.Sent) }},
 	{Name: "received", Cell: func(r Row) any { return render.Size(r.Received) }},
 	{Name: "p50", Cell: func(r Row) any { return r.P50.cell() }},

@@ -29,7 +29,8 @@ func lines(events iter.Seq[traffic.Event], terminal bool) render.View {
 	return view
 }
 
-// tabbed escapes control characters as for a terminal, since that is where logs are read.
+// pipedColumns are the columns used when the output is not a terminal. They still escape control characters,
+// because logs are later read in a terminal.
 var tabbed = []render.Column[line]{
 	{Name: "time", Cell: func(l line) any { return l.Time }},
 	{Name: "session", Cell: func(l line) any { return l.SessionName() }},

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// head begins each object of JSON.
+// head holds the fields common to all JSON records.
 type head struct {
 	Type       string    `json:"type"`
 	Time       time.Time `json:"time"`
@@ -36,7 +36,7 @@ type requestRecord struct {
 	head
 	stepRecord
 
-	ServerResult string       `json:"server_result,omitempty"` // of a request whose reply the proxy has lost
+	ServerResult string       `json:"server_result,omitempty"` // set if the proxy dropped the server's reply
 	Latency      float64      `json:"latency_ms"`
 	Xid          int32        `json:"xid"`
 	Zxid         int64        `json:"zxid,omitempty"`
@@ -89,7 +89,7 @@ func records(events iter.Seq[traffic.Event]) render.View {
 	}}
 }
 
-// JSON returns events as the objects of -o json.
+// JSON encodes events as 'proxy -o json' prints them.
 func JSON(events []traffic.Event) ([]json.RawMessage, error) {
 	var out bytes.Buffer
 	err := render.Printer{Out: &out, Format: "json"}.Print(records(slices.Values(events)))

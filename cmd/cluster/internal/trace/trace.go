@@ -1,5 +1,5 @@
-// Package trace prints the events of the proxy. It never makes a client wait: if its reader is too slow, it
-// leaves events out and says how many.
+// Package trace prints the proxy's events. It never blocks a client. If the output is read too slowly, it
+// drops events and reports how many.
 package trace
 
 import (
@@ -16,7 +16,8 @@ import (
 
 const (
 	maxWaitingBytes = 32 << 20
-	// batchBytes is below what a pipe takes in one piece, so that a command's own lines do not land within ours.
+	// batchBytes is below the size of an atomic pipe write, so that the child command's output does not
+	// appear in the middle of a trace line.
 	batchBytes = 2 << 10
 )
 
@@ -27,7 +28,7 @@ type Trace struct {
 
 	queue   chan queued
 	waiting atomic.Int64 // bytes in the queue
-	dropped atomic.Int64 // events since the last one that was queued
+	dropped atomic.Int64 // events dropped since the last queued event
 	pending atomic.Int64 // events that have been neither written nor counted in a written gap
 	done    chan struct{}
 	err     error // set before done is closed
@@ -38,10 +39,10 @@ type queued struct {
 	size  int64
 }
 
-// Start begins a trace. slow is called when the first event is left out, and must not block.
+// Start starts a trace. slow is called when the first event is dropped, and must not block.
 func Start(p render.Printer, slow func()) *Trace {
 	t := &Trace{printer: p, slow: sync.OnceFunc(slow), queue: make(chan queued, maxWaitingBytes/traffic.EventBytes), done: make(chan struct{})}
-	go func() { // ends with the queue, or at a failed write
+	go func() { // exits when the queue is closed or a write fails
 		defer close(t.done)
 		t.err = t.print()
 	}()
@@ -59,7 +60,8 @@ func (t *Trace) Add(e traffic.Event) {
 	default:
 	}
 	t.pending.Add(1)
-	// Once events are left out, half the room must be free again: else gaps and events would alternate.
+	// After a drop, keep dropping until the queue is half empty. Without this hysteresis, gaps and events
+	// would alternate.
 	room, size := int64(maxWaitingBytes), traffic.SizeOf(e)
 	if t.dropped.Load() > 0 {
 		room /= 2
@@ -76,7 +78,8 @@ func (t *Trace) Add(e traffic.Event) {
 	}
 }
 
-// hides reports whether e is an undisturbed ping, which plain text leaves out.
+// hides reports whether e is omitted from the trace. The text format omits pings unless a fault was applied
+// to them.
 func (t *Trace) hides(e traffic.Event) bool {
 	r, ok := e.(*traffic.Request)
 	return ok && r.Op == wire.OpPing && r.Fault == "" && t.printer.Format == "text"
@@ -101,13 +104,13 @@ func gapOf(events int64) *traffic.Gap {
 	return &traffic.Gap{Origin: traffic.Origin{Time: time.Now()}, Events: events}
 }
 
-// Unwritten returns the number of events that the reader has not been told of so far.
+// Unwritten returns the number of events that have been neither written nor reported as dropped.
 func (t *Trace) Unwritten() int64 { return t.pending.Load() }
 
-// Close ends the trace. Done tells when the rest has been written.
+// Close closes the queue. Use Done to wait for the remaining events to be written.
 func (t *Trace) Close() { close(t.queue) }
 
-// Done is closed when all is written after Close, or when a write has failed.
+// Done returns a channel that is closed when the trace has been flushed after Close, or when a write fails.
 func (t *Trace) Done() <-chan struct{} { return t.done }
 
 // Err returns the error of a failed write, once Done is closed.
@@ -115,7 +118,7 @@ func (t *Trace) Err() error { return t.err }
 
 func (t *Trace) print() error {
 	var batch bytes.Buffer
-	var batched int64 // events
+	var batched int64 // number of events in batch
 	var failed error
 	p, out := t.printer, t.printer.Out
 	p.Out = &batch

@@ -1,4 +1,4 @@
-// Package linked says what is linked into a program, from the list that the linker has stamped on it.
+// Package linked generates licence files and SBOMs from the build information embedded in a Go executable.
 package linked
 
 import (
@@ -15,19 +15,19 @@ import (
 	"strings"
 )
 
-// LicensesFile is the name that each package gives to the result of [Licenses].
+// LicensesFile is the file name under which release packages store the result of [Licenses].
 const LicensesFile = "THIRD_PARTY_LICENSES"
 
 var errNoLicense = errors.New("its folder has no file such as LICENSE, so no package may contain it")
 
-// source is the folder of a module or of Go.
+// source is the source tree of a module or of the Go standard library.
 type source struct {
 	name, version string
 	files         fs.FS
 }
 
 // Licenses returns the licences and notices of Go and of each module in the program. It must run in the
-// module that the program was built from, and fails if one of them has no licence.
+// module that the program was built from. It fails if any dependency has no licence.
 func Licenses(program []byte) ([]byte, error) {
 	info, err := buildinfo.Read(bytes.NewReader(program))
 	if err != nil {
@@ -101,7 +101,8 @@ var (
 	noticeName  = regexp.MustCompile(`(?i)^(notice|patents|copyright)(\.(md|txt))?$`)
 )
 
-// terms joins the licences and notices of all folders, since modules carry code of others in some.
+// licenseTexts concatenates the licence and notice files in the source tree. It searches subdirectories too,
+// because some modules bundle third-party code.
 func (s source) terms() ([]byte, error) {
 	var text []byte
 	licensed, seen := false, map[string]bool{}
@@ -121,7 +122,8 @@ func (s source) terms() ([]byte, error) {
 		if err != nil || len(content) == 0 {
 			return err
 		}
-		// Some distributions move Go's own file away; what Go vendors has the same text.
+		// Some distributions move Go's LICENSE out of GOROOT. The vendored golang.org/x modules have the same
+		// licence text.
 		licensed = licensed || isLicense && (path.Dir(file) == "." || strings.HasPrefix(file, "src/vendor/golang.org/x/"))
 		if !seen[string(content)] {
 			seen[string(content)] = true

@@ -26,8 +26,8 @@ func componentOf(kind, module, version string) component {
 	return component{Type: kind, Name: module, Version: version, PURL: "pkg:golang/" + module + "@" + strings.ReplaceAll(version, "+", "%2B")}
 }
 
-// SBOM lists Go and the modules of the program as CycloneDX. It has no time and no serial number, so the
-// same program gives the same bytes.
+// SBOM lists Go and the program's modules in CycloneDX format. It omits the timestamp and serial number so
+// that the output is reproducible.
 func SBOM(program []byte) ([]byte, error) {
 	info, err := buildinfo.Read(bytes.NewReader(program))
 	if err != nil {
@@ -35,7 +35,7 @@ func SBOM(program []byte) ([]byte, error) {
 	}
 	self := componentOf("application", info.Main.Path, info.Main.Version)
 	self.Hashes = []hash{{"SHA-256", fmt.Sprintf("%x", sha256.Sum256(program))}}
-	parts := []component{componentOf("library", "stdlib", strings.TrimPrefix(info.GoVersion, "go"))} // as Go's database of vulnerabilities calls it
+	parts := []component{componentOf("library", "stdlib", strings.TrimPrefix(info.GoVersion, "go"))} // the name used by the Go vulnerability database
 	for _, module := range info.Deps {
 		parts = append(parts, componentOf("library", module.Path, module.Version))
 	}
