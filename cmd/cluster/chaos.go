@@ -47,7 +47,7 @@ func (f *chaosFlag) Set(text string) (err error) {
 		return nil
 	}
 	if f.seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-		return errors.New("want a whole number, 0 or more, as the seed")
+		return errors.New("the seed must be a non-negative integer")
 	}
 	return nil
 }
@@ -105,7 +105,7 @@ func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 	kept := logs != "" && os.WriteFile(filepath.Join(logs, "chaos.log"), []byte(strings.Join(lines, "")), 0o600) == nil
 	heading := "the faults and elections:"
 	if kept && len(lines) > shownEvents {
-		heading = "the last faults and elections; chaos.log in that folder has all:"
+		heading = "the last faults and elections (see chaos.log in that directory for the rest):"
 		lines = lines[len(lines)-shownEvents:]
 	}
 	fmt.Fprintf(a.Err, "%s\n%sto repeat the schedule:\n  %s\n", heading, strings.Join(lines, ""), repeat)

@@ -36,7 +36,7 @@ type choice struct {
 // that runs the servers from --servers, the environment or a context; or the current cluster.
 func choose(a *cli.App, args []string) (choice, error) {
 	if len(args) > 0 && args[0] == "" {
-		return choice{}, &cli.UsageError{Reason: "the name of the cluster is empty"}
+		return choice{}, &cli.UsageError{Reason: "the cluster name must not be empty"}
 	}
 	if len(args) > 0 {
 		return choice{name: args[0]}, nil
@@ -80,10 +80,10 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	case isFlag:
 		return choice{name: cluster}, nil
 	case cluster == "":
-		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " is in use, and is no local cluster"}, nil
+		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " is in use, and is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs meaning dev here, so "down; up" must not delete another cluster.
-		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " has the servers of cluster " + cluster + ", but dev may be meant"}, nil
+		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " has the servers of cluster " + cluster + ", but you may mean dev"}, nil
 	}
 	return choice{name: cluster}, nil
 }
@@ -118,7 +118,7 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 	case name != "":
 		return choice{name: name}, nil
 	}
-	return choice{name: cmp.Or(named, localcluster.DefaultName), guessed: "the servers in use, " + servers + ", are no local cluster"}, nil
+	return choice{name: cmp.Or(named, localcluster.DefaultName), guessed: "the servers in use, " + servers + ", do not belong to a local cluster"}, nil
 }
 
 func exists(name string) bool {
@@ -157,7 +157,7 @@ func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFun
 	c, chosen, err := openCluster(a, args)
 	if err == nil && chosen.guessed == "" && len(args) == 0 && c != a.Shell.Demo {
 		if newer := newerUnchosen(a, c, chosen.name); newer != "" {
-			chosen.guessed = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, and may be meant"
+			chosen.guessed = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, so the target is ambiguous"
 		}
 	}
 	if chosen.guessed != "" {

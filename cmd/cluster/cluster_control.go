@@ -34,7 +34,7 @@ docs/control.md describes their replies.`,
 		Annotations: spec.LocalCluster(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Line.Ensemble.Count() > 0 {
-				return cli.UsageErrorf(cmd, "control makes ensembles of its own: --servers, --cluster and --context do not go with it")
+				return cli.UsageErrorf(cmd, "cluster control starts its own ensembles and cannot be used with --servers, --cluster or --context")
 			}
 			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
 			return control.Serve(cmd.Context(), a.Input(), a.Out, control.Options{

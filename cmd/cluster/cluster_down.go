@@ -38,10 +38,10 @@ name no ensemble fail until you choose one.`,
 				})
 			}
 			if len(args) > 0 {
-				return cli.UsageErrorf(cmd, "--all and a name are both given")
+				return cli.UsageErrorf(cmd, "--all cannot be used with a cluster name")
 			}
 			if a.Line.Ensemble.Cluster != "" {
-				return cli.UsageErrorf(cmd, "--all and --cluster are both given")
+				return cli.UsageErrorf(cmd, "--all cannot be used with --cluster")
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

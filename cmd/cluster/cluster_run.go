@@ -61,17 +61,17 @@ Apache's servers are only killed and paused.`,
 			case argv == nil:
 				return cli.UsageErrorf(cmd, "a command is missing: want -- CMD [ARG…]")
 			case len(before) == 1 && faults.on:
-				return cli.UsageErrorf(cmd, "want nothing before --, got %q; a seed is written --chaos=SEED", before[0])
+				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a seed is written --chaos=SEED", before[0])
 			case len(before) > 0:
-				return cli.UsageErrorf(cmd, "want nothing before --, got %d arguments", len(before))
+				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:
-				return cli.UsageErrorf(cmd, "run makes an ensemble of its own: --servers, --cluster and --context do not go with it")
+				return cli.UsageErrorf(cmd, "cluster run starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			case wanted.Size < 1:
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			case faults.on && wanted.Size < chaos.MinSize:
 				return cli.UsageErrorf(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
 			case wanted.Dist != "" && wanted.Engine != "" && wanted.Engine != "apache":
-				return cli.UsageErrorf(cmd, "--dist is for --engine apache")
+				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
 			}
 			return runOn(cmd, a, wanted, &faults, argv)
 		},
@@ -156,7 +156,7 @@ func keepLogs(a *cli.App, c *localcluster.Cluster) string {
 		err = c.CopyLogs(dir)
 	}
 	if err != nil {
-		a.Notice("the logs of the servers are lost: " + err.Error())
+		a.Notice("cannot save the server logs: " + err.Error())
 		return ""
 	}
 	fmt.Fprintf(a.Err, "the logs of the servers are in %s\n", render.Escape(dir))

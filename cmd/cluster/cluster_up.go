@@ -48,7 +48,7 @@ script.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case unique && len(args) > 0:
-				return cli.UsageErrorf(cmd, "--unique and a name are both given")
+				return cli.UsageErrorf(cmd, "--unique cannot be used with a cluster name")
 			case unique:
 				wanted.Name, wanted.AnyPorts = localcluster.UniqueName(), true
 			default:

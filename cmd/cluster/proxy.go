@@ -90,11 +90,11 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	f := cmd.Flags()
 	switch {
 	case len(before) > 0 && f.Changed("fault") && cmd.ArgsLenAtDash() >= 0:
-		return cli.UsageErrorf(cmd, "want nothing before --, got %q; a rule is one word, in quotes", before[0])
+		return cli.UsageErrorf(cmd, "unexpected argument %q before --; quote the rule so that it is one argument", before[0])
 	case len(before) > 0:
 		return cli.UsageErrorf(cmd, "%q is out of place: a command goes after --, the servers after -z, and a rule in quotes", before[0])
 	case f.Changed("log") && (p.log == "" || p.log == "-"):
-		return cli.UsageErrorf(cmd, "--log names no file")
+		return cli.UsageErrorf(cmd, "--log requires a file name")
 	case f.Changed("fault-seed") && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--fault-seed needs --fault")
 	case p.requireFaults && p.ruleTexts == nil:

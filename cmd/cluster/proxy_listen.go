@@ -32,7 +32,7 @@ func listenAddresses(text string, servers int) ([]string, error) {
 			port += i
 		}
 		if !ok || port > math.MaxUint16 {
-			return nil, &failure.UsageError{Reason: fmt.Sprintf("--listen: %q is no address for server %d", address, i+1), Hint: listenHint}
+			return nil, &failure.UsageError{Reason: fmt.Sprintf("--listen: %q is not a valid address for server %d", address, i+1), Hint: listenHint}
 		}
 		addresses[i] = net.JoinHostPort(host, strconv.Itoa(port))
 	}

@@ -85,7 +85,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	r.through = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
 	r.warnOfAccess()
 	if !hasCommand && (len(dial.Auth) > 0 || dial.Kerberos != nil) {
-		a.Notice("the proxy adds no identity: each client logs in by itself")
+		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")
 	}
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
 		a.Notice(seedFlag(r.flags.seed) + " repeats the choices of this run")
@@ -99,7 +99,7 @@ func (r *proxyRun) warnOfAccess() {
 	users := "every user of this machine"
 	if !r.listeners.AreLocal() {
 		users = "everybody who can reach its ports"
-		r.a.Warn("warning: other machines can connect to the proxy, without TLS; the servers take them for this machine")
+		r.a.Warn("warning: other machines can connect to the proxy, without TLS; the servers see them as connections from this machine")
 	}
 	if tls := r.cfg.TLS; tls != nil && tls.Certificate != nil {
 		r.a.Warn("warning: while the proxy runs, " + users + " can act with your client certificate")

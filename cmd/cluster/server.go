@@ -42,7 +42,7 @@ belong to one user.`,
 				return cli.UsageErrorf(cmd, "--config is missing: want the path of a zoo.cfg")
 			}
 			if cmd.Flags().Changed("myid") && o.ID < 1 {
-				return cli.UsageErrorf(cmd, "--myid %d: a server's number is above 0", o.ID)
+				return cli.UsageErrorf(cmd, "--myid %d: the server ID must be positive", o.ID)
 			}
 			flags, err := jvmFlags(a)
 			if err != nil {

@@ -95,7 +95,7 @@ func (s *secret) Set(text string) error {
 	}
 	*s.value = string(plaintext.Secret(data))
 	if *s.value == "" {
-		return errors.New("the file holds no secret")
+		return errors.New("the secret file is empty")
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ func (n *Notices) AddSlowTrace() {
 // AddTruncatedTrace queues a notice that the end of the trace is missing. It is exempt from the limit and
 // must be called at most once.
 func (n *Notices) AddCutTrace(events int64) {
-	n.queue <- fmt.Sprintf("the trace is incomplete: its reader has not taken the last %d events", events)
+	n.queue <- fmt.Sprintf("the trace is incomplete: the last %d events were not read", events)
 }
 
 // Close closes the queue. Use Done to wait for the remaining messages to be shown.

@@ -136,7 +136,7 @@ func (c *crowd) until(ctx context.Context, done func() bool) error {
 	defer c.mu.Unlock()
 	for !done() {
 		if c.err != nil {
-			return fmt.Errorf("a session of the crowd: %w", c.err)
+			return fmt.Errorf("watching session: %w", c.err)
 		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("%d events and %d replies came: %w", c.events, c.replies, context.Cause(ctx))

@@ -144,7 +144,7 @@ func sumPSS(smaps []byte, file string) (int64, error) {
 		total, found = total+kb<<10, true
 	}
 	if !found {
-		return 0, errors.New("the kernel tells nothing of it")
+		return 0, errors.New("no matching Pss line in smaps")
 	}
 	return total, sc.Err()
 }

@@ -101,7 +101,7 @@ func (e *ensemble) watches(ctx context.Context) (sum int, err error) {
 		_, rest, _ := strings.Cut(string(text), "zk_watch_count\t")
 		var n int
 		if _, err := fmt.Sscan(rest, &n); err != nil {
-			return 0, fmt.Errorf("%s does not tell its watches: %w", addr, err)
+			return 0, fmt.Errorf("read zk_watch_count from %s: %w", addr, err)
 		}
 		sum += n
 	}

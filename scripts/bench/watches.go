@@ -121,7 +121,7 @@ func (w *watcher) ready(ctx context.Context) error {
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
-	return errors.New("it prints nothing")
+	return errors.New("timed out waiting for output")
 }
 
 // timeUntilPrinted writes a value and returns how long it took to be printed.

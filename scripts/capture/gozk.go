@@ -84,7 +84,7 @@ func goZookeeper(ctx context.Context, p *proxy) error {
 			lost = lost || state == zk.StateDisconnected
 			again = lost && state == zk.StateHasSession
 		case <-ctx.Done():
-			return errors.New("the session was not taken up")
+			return errors.New("the session was not resumed")
 		}
 	}
 	_, _, err = c.Get("/go/e")

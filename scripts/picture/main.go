@@ -127,7 +127,7 @@ func until(screen *vt.SafeEmulator, f func(text string) bool) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("it never came; the screen shows:\n%s", strings.Join(lines(screen), "\n"))
+	return fmt.Errorf("timed out; the screen shows:\n%s", strings.Join(lines(screen), "\n"))
 }
 
 // lines returns the screen's lines without trailing spaces, except for the space after a prompt.

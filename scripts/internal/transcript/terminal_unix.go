@@ -83,7 +83,7 @@ func (t *terminal) send(keys string) error {
 	return err
 }
 
-var errTimeout = errors.New("the screen has not changed to that in time")
+var errTimeout = errors.New("timed out waiting for the expected output")
 
 // await reads until done accepts the screen, and consumes that output.
 func (t *terminal) await(done func(screen) bool, patience time.Duration) (screen, error) {
@@ -97,7 +97,7 @@ func (t *terminal) await(done func(screen) bool, patience time.Duration) (screen
 		select {
 		case chunk, open := <-t.chunks:
 			if !open {
-				return s, errors.New("bash has ended")
+				return s, errors.New("bash exited unexpectedly")
 			}
 			t.unread += string(chunk)
 		case <-timeout:

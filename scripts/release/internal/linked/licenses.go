@@ -18,7 +18,7 @@ import (
 // LicensesFile is the file name under which release packages store the result of [Licenses].
 const LicensesFile = "THIRD_PARTY_LICENSES"
 
-var errNoLicense = errors.New("its folder has no file such as LICENSE, so no package may contain it")
+var errNoLicense = errors.New("no licence file found, so the module cannot be distributed")
 
 // source is the source tree of a module or of the Go standard library.
 type source struct {
@@ -69,7 +69,7 @@ func sourcesOf(info *debug.BuildInfo) ([]source, error) {
 		module := info.Deps[i]
 		version, dir, _ := strings.Cut(line, " ")
 		if version != module.Version || dir == "" {
-			return nil, fmt.Errorf("the program has %s %s, which this clone has not; build it here", module.Path, module.Version)
+			return nil, fmt.Errorf("the program uses %s %s, which this checkout does not have; rebuild it here", module.Path, module.Version)
 		}
 		sources = append(sources, source{module.Path, version, os.DirFS(dir)})
 	}
