@@ -40,7 +40,7 @@ var resets = []string{"crst", "srst", "connection_stat_reset", "observer_connect
 // serverAnswer is the answer of one server.
 type serverAnswer struct {
 	Server string `json:"server"`
-	Answer any    `json:"answer"` // text, or the object of an AdminServer
+	Answer any    `json:"answer"` // the reply text, or the JSON object from an AdminServer
 	text   string
 }
 
@@ -105,7 +105,7 @@ func isAnswer(text string) bool {
 	return text != "" && utf8.ValidString(text) && !strings.ContainsRune(text, 0) && !strings.HasPrefix(text, "HTTP/")
 }
 
-// askAll asks all servers at once, and returns the answers in their order.
+// askAll queries all servers concurrently and returns the answers in the order of cfg.Servers.
 func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, server string) (serverAnswer, error)) ([]serverAnswer, ops.Failures) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.ConnectTimeout)
 	defer cancel()
@@ -123,7 +123,7 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 			continue
 		}
 		if sys, ok := errors.AsType[syscall.Errno](err); ok {
-			err = tcp.Worded(sys) // without the addresses
+			err = tcp.Worded(sys) // keep only the cause, without the socket addresses
 		}
 		if !errors.Is(err, ops.ErrWordNotAllowed) {
 			err = &unreachableError{err}

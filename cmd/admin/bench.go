@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/load"
 )
 
-// benchFlags are the flags of bench, as typed.
+// benchFlags holds the flags of bench. The read method parses mix and sizes into plan.
 type benchFlags struct {
 	mix, sizes string
 	plan       load.Plan

@@ -17,7 +17,7 @@ import (
 
 const saveRun hints.Hint = "`zooctl bench -o json > FILE` saves one"
 
-// readResult reads the output of an earlier run. Without a name there is none.
+// readResult reads the saved JSON output of an earlier run. It returns nil if name is empty.
 func readResult(name string) (*load.Result, error) {
 	if name == "" {
 		return nil, nil //nolint:nilnil // no file was asked for
@@ -79,7 +79,7 @@ func (c benchColumn) column() render.Column[load.Requests] {
 	}}
 }
 
-// latencyCell converts a latency in microseconds to a table cell.
+// latencyCell converts a latency in milliseconds to a table cell, rounded to microseconds.
 func latencyCell(millis float64) render.Span {
 	return render.Span(time.Duration(math.Round(millis*1000)) * time.Microsecond)
 }

@@ -1,4 +1,7 @@
-// Package admin holds the commands that manage connections and look after ensembles.
+// Package admin implements the commands that manage connection settings and administer ensembles, such as
+// context, health, doctor and reconfig.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package admin
 
 import (

@@ -25,7 +25,7 @@ func noMembers(cmd *cobra.Command) error {
 	}
 }
 
-// member is a server of an ensemble in JSON and YAML.
+// member is the JSON and YAML form of an ensemble member.
 type member struct {
 	ID     int64  `json:"id"`
 	Role   string `json:"role"`
@@ -86,7 +86,8 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 
 const configPath = "/zookeeper/config"
 
-// watchConfig has a shell report the next change of the members. The watch gets a session without a chroot.
+// watchConfig sets a one-shot watch so that the shell reports the next membership change. The watch uses a
+// separate session without a chroot.
 func watchConfig(ctx context.Context, a *cli.App) error {
 	ctx, cancel := a.WithTimeout(ctx)
 	defer cancel()
@@ -95,10 +96,10 @@ func watchConfig(ctx context.Context, a *cli.App) error {
 		return err
 	}
 	key := watches.Key{Ensemble: a.Shell.Ensemble, Path: configPath, Kind: watches.Data}
-	return a.Shell.Watches.Once(ctx, conn, key, a.Output, func() { _ = conn.Close() }) // it has written nothing
+	return a.Shell.Watches.Once(ctx, conn, key, a.Output, func() { _ = conn.Close() }) // the session made no writes, so a close error is harmless
 }
 
-// withoutChroot leads to the znodes of the servers, which keep them at the top.
+// withoutChroot clears the chroot, because /zookeeper/config is only visible from the real root.
 func withoutChroot(c *ops.Config) { c.Chroot = "" }
 
 // membersView lists the servers of an ensemble.

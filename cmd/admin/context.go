@@ -25,7 +25,7 @@ too.`,
 	}, newContextAdd(a), newContextLs(a), newContextShow(a), newContextUse(a), newContextRm(a), newContextCheck(a))
 }
 
-// contextError names the context that err is about.
+// contextError adds the command and the context name to err. It returns nil if err is nil.
 func contextError(cmd *cobra.Command, name string, err error) error {
 	if err == nil {
 		return nil
@@ -35,7 +35,8 @@ func contextError(cmd *cobra.Command, name string, err error) error {
 
 // currentContextName returns the name of the context in use, or "".
 func currentContextName(a *cli.App) (string, error) {
-	// ZOOCTL_SERVERS does not hide the stored choice, inside a shell or outside.
+	// An explicitly selected ensemble overrides the choice stored by 'context use', but one that only comes
+	// from ZOOCTL_SERVERS does not.
 	inherited := cli.Ensemble{Servers: a.Shell.Getenv("ZOOCTL_SERVERS")}
 	if a.Shell.Ensemble.Count() > 0 && a.Shell.Ensemble != inherited {
 		return a.Shell.Ensemble.Context, nil
@@ -44,5 +45,5 @@ func currentContextName(a *cli.App) (string, error) {
 	return chosen.Context, err
 }
 
-// formatServers writes the servers and the chroot of a context as --servers takes them.
+// formatServers formats a context's servers and chroot as a connection string for --servers.
 func formatServers(c config.Context) string { return strings.Join(c.Servers, ",") + c.Chroot }

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// contextAdd is one run of 'context add'.
+// contextAdd holds the flags of 'context add'.
 type contextAdd struct {
 	protected, replace bool
 	from               fromFlag
@@ -100,12 +100,13 @@ func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets 
 		a.Notice(note)
 	}
 	if a.Shell.Ensemble.Context == name {
-		a.UseEnsemble(a.Shell.Ensemble) // a shell follows its own change
+		a.UseEnsemble(a.Shell.Ensemble) // make the running shell pick up the new settings
 	}
 	return nil
 }
 
-// fromFlag is --from. It may be repeated, and be followed by further files. Their order matters.
+// fromFlag implements --from. The flag may be repeated, and more files may follow it as positional arguments.
+// The order of the files matters.
 type fromFlag struct {
 	flags  *pflag.FlagSet
 	files  []string
@@ -121,7 +122,7 @@ func (f *fromFlag) Set(file string) error {
 	return nil
 }
 
-// with returns the files of the flag and the arguments after NAME, in the order of the line.
+// mergeArgs returns the flag's files together with the arguments after NAME, in command-line order.
 func (f *fromFlag) with(args []string) []string {
 	all := slices.Clone(args[1:])
 	for i, file := range slices.Backward(f.files) {

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// listedContext is a context in JSON and YAML.
+// listedContext is the JSON and YAML form of a 'context ls' row.
 type listedContext struct {
 	Name string `json:"name"`
 	Used bool   `json:"used"`
@@ -57,7 +57,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 	}
 }
 
-// options names what is special about a context.
+// formatContextOptions lists the options enabled in a context, such as "tls,read-only".
 func options(c config.Context) string {
 	var words []string
 	for _, o := range []struct {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// shownContext is a context in JSON and YAML, with the names of the file.
+// contextJSON is the JSON and YAML form of a context. Its keys match those in config.yaml.
 type shownContext struct {
 	Servers              []string `json:"servers"`
 	Chroot               string   `json:"chroot,omitempty"`
@@ -97,7 +97,7 @@ func show(c config.Context) shownContext {
 	}
 }
 
-// record shows the fields that are set.
+// contextRecord returns a view of the context that omits unset fields.
 func record(s shownContext) render.Record {
 	r := render.Record{Value: s}
 	for _, f := range []struct {

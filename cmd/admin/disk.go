@@ -24,7 +24,8 @@ To read or restore znodes, use the location disk:DIR with cp, diff, import, plan
 	}, newDiskLog(a), newDiskCheck(a))
 }
 
-// diskArguments reads DIR, which may also be written as a side. path is "/" unless that side has one.
+// diskArguments parses the DIR argument, which may also be a location such as disk:DIR:/PATH. The returned
+// path defaults to "/".
 func diskArguments(a *cli.App, cmd *cobra.Command, arg string) (dir, path string, err error) {
 	if arg == "" {
 		return "", "", cli.UsageErrorf(cmd, "DIR is empty")

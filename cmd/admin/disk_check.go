@@ -23,7 +23,7 @@ type diskReport struct {
 	Zxid         int64             `json:"zxid"`
 	Time         time.Time         `json:"time,omitzero"`
 	Snapshot     string            `json:"snapshot,omitempty"`
-	DataDir      string            `json:"data_dir,omitempty"` // if DIR is a folder above it
+	DataDir      string            `json:"data_dir,omitempty"` // set if the data directory is a subdirectory of DIR
 	Znodes       int               `json:"znodes"`
 	Replayed     int               `json:"replayed"`
 	Digests      int               `json:"digests"`
@@ -109,7 +109,8 @@ func diskReportOf(r *datadir.Report) diskReport {
 	return v
 }
 
-// diskReportView is a page for people. In a pipe, each row has a severity, "command", "spare" or "verdict" first.
+// diskReportView renders a report as prose on a terminal, and as a table otherwise. The first column of the
+// table is a severity, "command", "spare" or "verdict".
 func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	value := diskReportOf(r)
 	if forPeople(a) {
@@ -141,7 +142,7 @@ func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
 	for _, f := range r.Findings {
 		lines = append(lines, "", render.Escape(fmt.Sprintf("%s: %s, offset %d", f.Severity, f.File, f.Offset)))
 		lines = append(lines, paragraph(a, "  ", f.Problem), paragraph(a, "  ", "remedy: "+f.Remedy))
-		if f.Command != "" { // in one line, so that it can be pasted
+		if f.Command != "" { // not wrapped, so that it can be pasted
 			lines = append(lines, "    "+render.Escape(f.Command))
 		}
 	}

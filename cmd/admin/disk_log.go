@@ -27,7 +27,7 @@ const (
 	checkAllFiles hints.Hint = "there may be more damage: `zooctl disk check {dir}` looks at every file"
 )
 
-// maxDamageShown limits the lines about a disk that has spoilt the logs in many places.
+// maxDamageShown limits the number of messages when the logs are corrupt in many places.
 const maxDamageShown = 10
 
 type diskLogFlags struct {
@@ -119,19 +119,21 @@ func (f *diskLogFlags) print(a *cli.App, changes iter.Seq2[*datadir.Change, erro
 	return a.Print(summaryView(summary))
 }
 
-// maxDeletionsShown limits the notices for a path at which an application deletes subtrees all the time.
+// maxDeletionsShown limits the notices about recursive deletes, since some applications delete subtrees
+// constantly.
 const maxDeletionsShown = 3
 
-// belowChroot returns a path of the servers' files as the ensemble of the line names it.
+// stripChroot makes a path from the data files relative to the chroot of the selected ensemble. A path
+// outside the chroot is returned unchanged.
 func belowChroot(ctx context.Context, a *cli.App, path string) string {
 	t, err := a.Target(ctx)
-	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) { // reading the files needs no ensemble
+	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) { // an error is fine: reading the files needs no ensemble
 		return path
 	}
 	return "/" + strings.TrimPrefix(strings.TrimPrefix(path, t.Chroot), "/")
 }
 
-// explainListing says how to get deleted subtrees back, and which time the logs cover.
+// explainListing prints how to restore deleted subtrees, and the time range that the logs cover.
 func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir string) error {
 	if l.Path != "/" {
 		deletions := l.Deletions()
@@ -163,7 +165,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
 	}
 	if pattern.HasMeta(filter.Path) {
-		filter.Pattern, _ = pattern.Subtrees(filter.Path) // a malformed one is still the name of a znode
+		filter.Pattern, _ = pattern.Subtrees(filter.Path) // a malformed pattern is still a valid literal path
 	}
 	if f.summary && f.fold {
 		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold exclude each other")
@@ -178,11 +180,11 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 	return dir, filter, err
 }
 
-// damageList keeps what is wrong in the logs until their changes are printed.
+// damageList collects the damage found in the logs, so that it can be reported after the changes are printed.
 type damageList struct {
 	places  []*datadir.Damage
 	hides   bool  // changes may be missing
-	failure error // what has ended the reading
+	failure error // the error that stopped reading, if any
 }
 
 func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq2[*datadir.Change, error] {

@@ -20,7 +20,7 @@ type sessionWrites struct {
 	datadir.Writes
 }
 
-// writesRow is a line of either table.
+// writesRow is a row of the per-pattern or per-session table.
 type writesRow struct {
 	source string
 	datadir.Writes

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// loggedChange is a line of disk log in JSON and YAML.
+// loggedChange is the JSON and YAML form of a 'disk log' row.
 type loggedChange struct {
 	Time    time.Time `json:"time"`
 	Zxid    int64     `json:"zxid"`
@@ -29,7 +29,7 @@ type loggedChange struct {
 	TTL       int64    `json:"ttl_ms,omitempty"`
 	Timeout   int32    `json:"timeout_ms,omitempty"`
 	Error     string   `json:"error,omitempty"`
-	Znodes    int      `json:"znodes,omitempty"` // of a folded delete
+	Znodes    int      `json:"znodes,omitempty"` // number of znodes in a recursive delete that --fold collapsed
 }
 
 func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.View {
@@ -47,7 +47,8 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		}}
 	}
 	type change = *datadir.Change
-	// A relative time is of no use for --at, so people get the local one.
+	// Show absolute times, because a relative time cannot be passed to --at. Terminals get local time, and
+	// pipes get UTC.
 	formatTime := func(ms int64) any { return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z") }
 	width, _ := a.Window()
 	narrow := width > 0 && width < allColumnsWidth && a.Output == "text"
@@ -75,7 +76,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 		}}
 		pathColumn = column{Name: "path", Cell: func(c change) any { return orDash(string(c.Path)) }}
 	)
-	if narrow { // a table drops its last columns
+	if narrow { // most important columns first, since a table that does not fit drops the last ones
 		return render.Table[change]{Rows: changes, Columns: []column{timeColumn, opColumn, pathColumn, sessionColumn, zxidColumn}}
 	}
 	return render.Table[change]{Rows: changes, Columns: []column{
@@ -91,7 +92,7 @@ const allColumnsWidth = 120
 
 const previewColumns = 60
 
-// memoize keeps the last result of format. Most cells of a log repeat the one above them.
+// memoize caches the most recent result of format, because most cells repeat the value of the previous row.
 func memoize[K comparable](format func(K) any) func(K) any {
 	var last K
 	var cell any
@@ -134,7 +135,7 @@ func aclOf(c *datadir.Change) []string {
 	return entries
 }
 
-// changeDetails is what the column "details" says. Zeros are left out.
+// changeDetails is the content of the "details" column. Zero values are omitted.
 type changeDetails struct {
 	bytes            int // -1 without data
 	version, timeout int32

@@ -73,7 +73,7 @@ Exit codes:
 			}
 			servers := doctor.Ask(ctx, flags.sources.config(cfg), flags.deep)
 			if ctx.Err() != nil && lose != "" {
-				return context.Cause(ctx) // servers that were cut short are not down
+				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
 			}
 			if lose != "" {
 				return whatIf(a, cmd, servers, lose)
@@ -116,10 +116,10 @@ func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor
 	return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 }
 
-// maxReport limits the saved output of an earlier run, in bytes.
+// maxReport is the size limit in bytes for a --baseline or --compare file.
 const maxReport = 64 << 20
 
-// readBaseline reads the findings of an earlier run. Without a name there are none.
+// readBaseline reads the saved findings of an earlier run. It returns nil if name is empty.
 func readBaseline(name string) ([]doctor.Finding, error) {
 	if name == "" {
 		return nil, nil

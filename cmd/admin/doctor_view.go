@@ -12,10 +12,10 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// maxFindingsShown is the number of findings per rule in text output. JSON and YAML have all.
+// maxFindingsShown limits the findings per rule in text output. It does not apply to JSON and YAML.
 const maxFindingsShown = 10
 
-// showReport prints the findings, and the rules that were not checked. whole says that all znodes were read.
+// showReport prints the findings and the rules that were not checked. whole is true if all znodes were read.
 func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding

@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/doctor"
 )
 
-// whatIf says what follows from the loss of servers. It fails unless writes are certain to go on.
+// whatIf prints the predicted effect of losing the given servers. It returns an error unless the ensemble is
+// certain to keep accepting writes.
 func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string) error {
 	l, err := servers.Lost(lose)
 	if err != nil {
@@ -45,7 +46,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	return cli.Exit(exit.No)
 }
 
-// lossText is the answer as a sentence.
+// lossText formats the prediction as a sentence.
 func lossText(l *doctor.Loss) string {
 	without := "without " + strings.Join(l.Lost, ", ")
 	if l.Answer == doctor.CannotTell {

@@ -88,7 +88,8 @@ func examine(a *cli.App, cmd *cobra.Command, p sources, alone bool) (*health.Pic
 	return s.Picture(), v, ctx.Err()
 }
 
-// gapsOf says which members were not seen, unless the verdict is not about them.
+// gapsOf returns notes about the members that could not be checked. It returns nil with --alone, where the
+// verdict covers only one server.
 func gapsOf(p *health.Picture, v health.Verdict) []string {
 	switch {
 	case v.Alone:

@@ -7,13 +7,13 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// healthJSON is the answer of health for programs.
+// healthJSON is the JSON and YAML output of the health command.
 type healthJSON struct {
 	Verdict  string        `json:"verdict"`
 	Troubles []troubleJSON `json:"troubles"`
 	Time     time.Time     `json:"time"`
 	Servers  []serverJSON  `json:"servers"`
-	Voters   *int          `json:"voters"` // these three are nil if they are unknown
+	Voters   *int          `json:"voters"` // Voters, InSync and Unasked are nil if unknown
 	InSync   *int          `json:"in_sync"`
 	Unasked  *int          `json:"unasked"`
 	Gaps     []string      `json:"gaps"`
@@ -25,7 +25,7 @@ type troubleJSON struct {
 	What   string `json:"what"`
 }
 
-// serverJSON has the metrics of a server, under the AdminServer's names.
+// serverJSON is one server in healthJSON. Metrics uses the AdminServer's metric names.
 type serverJSON struct {
 	Server  string             `json:"server"`
 	Serves  bool               `json:"serves"`

@@ -32,8 +32,8 @@ func summary(p *health.Picture, v health.Verdict) string {
 	return strings.Join(parts, "; ")
 }
 
-// performance writes figures as label=value[unit], with spaces between. Some readers take labels with spaces or
-// quotes for invalid.
+// nagiosPerfData formats metrics as Nagios performance data: space-separated label=value[unit] pairs. Labels
+// contain no spaces or quotes, which some parsers reject.
 func performance(s *health.Picture) string {
 	var all []string
 	for _, x := range s.Servers {

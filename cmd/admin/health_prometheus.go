@@ -5,7 +5,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// exported lists the server metrics of -o prometheus. Times have their unit in seconds.
+// prometheusMetrics lists the per-server metrics of -o prometheus. Each value is multiplied by unit, which
+// converts milliseconds to seconds.
 var exported = []struct {
 	name, kind, help, metric string
 	unit                     float64
@@ -21,7 +22,7 @@ var exported = []struct {
 	{"fsync_seconds", "gauge", "Average time of an fsync since the server has started.", health.AvgFsync, 1e-3},
 }
 
-// metricsOf writes a picture as Prometheus reads it. A figure that is unknown has no row.
+// formatPrometheus formats the ensemble's state in the Prometheus text format. Unknown metrics are omitted.
 func metricsOf(p *health.Picture, v health.Verdict) string {
 	var m monitoring.Metrics
 	m.Head("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")

@@ -13,11 +13,12 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// forPeople reports whether the answer is text on a terminal. It then starts with a sentence, and ends with
-// the notes that otherwise go to stderr.
+// isTerminalText reports whether the output is text on a terminal. Such output starts with a summary sentence
+// and ends with the notes that otherwise go to stderr.
 func forPeople(a *cli.App) bool { return a.Terminal && (a.Output == "text" || a.Output == "wide") }
 
-// printWithNotes prints views, and then what they lack.
+// printWithNotes prints answer, followed by notes. The notes are part of the output for text on a terminal,
+// and go to stderr otherwise.
 func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	if forPeople(a) && len(notes) > 0 {
 		lines := make([]string, len(notes))
@@ -36,18 +37,18 @@ func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
 	return nil
 }
 
-// sentence gives a text a capital and a full stop, and wraps it to the window.
+// sentence capitalizes text, appends a full stop and wraps it to the terminal width.
 func sentence(a *cli.App, text string) string {
 	return paragraph(a, "", strings.ToUpper(text[:1])+text[1:]+".")
 }
 
-// paragraph wraps a text to the window, with an indent on each line.
+// paragraph wraps text to the terminal width and indents each line.
 func paragraph(a *cli.App, indent, text string) string {
 	lines := []string{render.Escape(text)}
 	if columns, _ := a.Window(); columns > len(indent) {
 		before, command, after := hints.CutCommand(lines[0])
 		lines = render.Wrap(before, columns-len(indent))
-		if command != "" { // in one line, so that it can be pasted
+		if command != "" { // not wrapped, so that it can be pasted
 			lines = append(lines, command)
 		}
 		if after = strings.TrimLeft(after, " ,"); after != "" {
@@ -57,7 +58,7 @@ func paragraph(a *cli.App, indent, text string) string {
 	return indent + strings.Join(lines, "\n"+indent)
 }
 
-// countWithNoun writes a number with its noun.
+// countWithNoun formats a count such as "1 server" or "3 servers".
 func countWithNoun(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
@@ -65,7 +66,7 @@ func countWithNoun(n int, noun string) string {
 	return fmt.Sprintf("%d %s", n, noun)
 }
 
-// showHealth prints a line for each server and then the verdict. For people the verdict comes first.
+// showHealth prints a row for each server and then the verdict. On a terminal the verdict comes first.
 func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
 	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictLines(v)), Columns: troubleColumns}}
@@ -75,7 +76,7 @@ func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, append(gapsOf(p, v), unseenFigures(p)...))
 }
 
-// verdictText is the verdict as a sentence, with a line for each trouble.
+// verdictText formats the verdict as a sentence, followed by a line for each problem.
 func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	subject := "the ensemble"
 	if v.Alone {
@@ -99,7 +100,7 @@ func describe(t health.Trouble) string {
 	return t.Server + ": " + t.What
 }
 
-// tallyFor counts only the servers that a verdict is about.
+// servingSummary describes how many servers are serving or, with --alone, the state of the single server.
 func tallyFor(p *health.Picture, v health.Verdict) string {
 	switch {
 	case !v.Alone:
@@ -112,7 +113,7 @@ func tallyFor(p *health.Picture, v health.Verdict) string {
 	return "it does not serve"
 }
 
-// countServing counts the servers that serve.
+// countServing returns a summary such as "2 of 3 servers serve".
 func countServing(p *health.Picture) string {
 	serving, unknown, all := 0, p.Unasked(), p.Unasked()
 	for _, x := range p.Servers {
@@ -139,10 +140,11 @@ func countServing(p *health.Picture) string {
 // shownBy lists the metrics that only one four-letter word provides.
 var shownBy = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
-// notesOf names the servers that were not asked, and the metrics that are missing.
+// notesOf returns notes about the servers that were not queried and the metrics that are missing.
 func notesOf(p *health.Picture) []string { return append(p.Gaps(), unseenFigures(p)...) }
 
-// unseenFigures names the metrics that servers did not report, once for each reason.
+// missingMetricNotes returns notes about the metrics that servers did not report, grouped by four-letter word
+// and reason.
 func unseenFigures(p *health.Picture) []string {
 	servers := map[health.Unseen][]string{}
 	var all []health.Unseen
@@ -255,7 +257,8 @@ func metricColumn(name, metric string) render.Column[health.Server] {
 	}}
 }
 
-// idOf returns the id of a server, unless it is unknown or the address leads to several.
+// idOf returns a server's ID. known is false if the ID is unknown or the address balances across several
+// servers.
 func idOf(s health.Server) (id int64, known bool) {
 	return s.ID, len(s.Behind) == 0 && (s.Err == nil || s.ID != 0)
 }

@@ -38,7 +38,7 @@ superuser.`,
 	}, subs...)
 }
 
-// reconfigFlags say how a change is checked.
+// reconfigFlags control the quorum check that precedes a membership change.
 type reconfigFlags struct {
 	force   bool
 	sources sources
@@ -49,7 +49,8 @@ func (f *reconfigFlags) add(cmd *cobra.Command) {
 	f.sources.discoverFlag(cmd.Flags())
 }
 
-// reconfigCommand completes a command that changes the members. add puts one argument into the change.
+// reconfigCommand sets up the flags and RunE of a command that changes the membership. It calls add for each
+// argument to build the change.
 func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Change, arg string) error) *cobra.Command {
 	var flags reconfigFlags
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -65,7 +66,7 @@ func reconfigCommand(a *cli.App, cmd *cobra.Command, add func(change *members.Ch
 	return cmd
 }
 
-// reconfigure makes a change and prints the new members.
+// reconfigure applies a membership change and prints the new members.
 func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags reconfigFlags) error {
 	sessions := a.Keep(cmd.Context(), false)
 	change.OnMessage = a.Notice
@@ -87,7 +88,7 @@ func reconfigure(a *cli.App, cmd *cobra.Command, change *members.Change, flags r
 	})
 }
 
-// reconfigFailure gives an error of a change its exit code and its hint.
+// reconfigFailure wraps a reconfiguration error so that it has the right exit code and hint.
 func reconfigFailure(cmd *cobra.Command, err error) error {
 	name := cli.CommandName(cmd)
 	var failed *ops.Error

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/members"
 )
 
-// changeFlags are those of zkCli.sh's reconfig.
+// changeFlags holds the flags of zkCli.sh's reconfig command.
 type changeFlags struct {
 	add, remove, members []string
 	file, version        string
@@ -49,7 +49,7 @@ The shell runs this for a reconfig with -add, -remove, -members or -file.`,
 				return err
 			}
 			return a.DoApart(cmd.Context(), withoutChroot, func(ctx context.Context, conn *ops.Conn) error {
-				if err := conn.Sync(ctx, "/"); err != nil { // this may be another server
+				if err := conn.Sync(ctx, "/"); err != nil { // this session may be on a server that has not applied the change yet
 					return err
 				}
 				_, stat, err := conn.EnsembleConfig(ctx)
@@ -102,7 +102,8 @@ func (c *changeFlags) change() (*members.Change, error) {
 	return change, cmp.Or(failures...)
 }
 
-// withKeys turns 4=zk4:…, which servers take too, into server.4=zk4:….
+// addServerPrefix expands the short form 4=zk4:…, which ZooKeeper also accepts, to server.4=zk4:…. It
+// modifies lines in place.
 func withKeys(lines []string) []string {
 	for i, line := range lines {
 		if line != "" && line[0] >= '0' && line[0] <= '9' {

@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// session is a session with its connection in JSON and YAML.
+// session is the JSON and YAML form of a session and its connection.
 type session struct {
 	Session     string     `json:"session"`
 	Client      string     `json:"client,omitempty"` // empty: the session is disconnected and has not expired yet
@@ -28,7 +28,7 @@ type session struct {
 	LastOp      string     `json:"last_op,omitempty"`
 	Latency     number     `json:"latency_ms"`
 	Ephemerals  []string   `json:"ephemerals"`
-	Watches     []string   `json:"watches" null:"unknown"` // nil: its server does not list them
+	Watches     []string   `json:"watches" null:"unknown"` // nil if the session's server does not list watches
 }
 
 func newSessions(a *cli.App) *cobra.Command {
@@ -52,9 +52,9 @@ the tree to find the owners of ephemeral znodes.`,
 			defer cancel()
 			all, unread, err := findSessions(ctx, a, p)
 			if err != nil {
-				return cmp.Or(context.Cause(ctx), err) // servers that were cut short are not down
+				return cmp.Or(context.Cause(ctx), err) // do not report servers as down because their queries were cancelled
 			}
-			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // as in 'context ls'
+			if len(args) == 0 || args[0] == "ls" || args[0] == "list" { // accepted for consistency with 'context ls'
 				return cmp.Or(a.Print(render.Table[session]{Rows: render.Rows(all), Columns: sessionColumns}), unread)
 			}
 			id, err := parseSession(cmd, args[0])
@@ -77,7 +77,7 @@ the tree to find the owners of ephemeral znodes.`,
 
 func sessionID(id int64) string { return fmt.Sprintf("0x%x", uint64(id)) }
 
-// parseSession reads the id of a session as servers and 'stat' write it.
+// parseSession parses a session ID as printed by the servers and by 'stat'.
 func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	id, err := strconv.ParseUint(s, 0, 64)
 	if err != nil || id == 0 {
@@ -86,7 +86,8 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 	return int64(id), nil
 }
 
-// findSessions asks the servers of the line, and tells the user what they have not told.
+// findSessions lists the sessions of the selected ensemble, and prints notices about information that the
+// servers did not provide. unread reports the znodes that could not be read while looking for ephemerals.
 func findSessions(ctx context.Context, a *cli.App, p sources) (all []session, unread, err error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
@@ -152,7 +153,7 @@ var sessionColumns = []render.Column[session]{
 	}},
 }
 
-// heldPaths lists the paths that a session holds.
+// heldPaths lists a session's ephemeral znodes and watches.
 func heldPaths(s session) render.View {
 	type row struct{ kind, path string }
 	var rows []row

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// sources are the places to ask besides the client ports of --servers.
+// sourceFlags select additional sources of server information, besides the client ports in --servers.
 type sources struct {
 	admin, metrics uint16 // HTTP ports with metrics that the client port does not provide
 	discover       bool
@@ -39,7 +39,7 @@ func (p *sources) config(cfg ops.Config) health.Config {
 	return health.Config{Ensemble: cfg, AdminPort: int(p.admin), MetricsPort: int(p.metrics), Discover: p.discover}
 }
 
-// monitor returns a Monitor of the ensemble of the line.
+// monitor returns a health.Monitor for the selected ensemble.
 func monitor(ctx context.Context, a *cli.App, p sources) (*health.Monitor, error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {

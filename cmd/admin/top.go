@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// sampleTimeout is how long top waits for a server by default. One that hangs must not keep the others from being shown.
+// sampleTimeout is how long top waits for a server by default. It is short so that a hung server does not
+// hold up the display.
 const sampleTimeout = time.Second
 
 func newTop(a *cli.App) *cobra.Command {
@@ -71,7 +72,8 @@ pipe gets a line for each server and interval.
 	return cmd
 }
 
-// samplePatience returns how long top waits for a server. Distant or busy ones need more than the default.
+// resolveSampleTimeout returns --connect-timeout if it was given, and sampleTimeout otherwise. Distant or
+// busy servers need more than the default.
 func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 	if !cmd.Flags().Changed("connect-timeout") {
 		return sampleTimeout, nil
@@ -80,8 +82,8 @@ func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 	return cfg.ConnectTimeout, err
 }
 
-// usages yields the load of each server for count intervals; 0 is unlimited. It says once which
-// servers and figures it lacks.
+// streamLoads yields the load of each server for count intervals, or indefinitely if count is 0. Each notice
+// about missing servers or metrics is printed only once.
 func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
 	return func(yield func(usage, error) bool) {
 		earlier := m.Glance(ctx, health.Detail{}, patience).Picture()

@@ -19,10 +19,11 @@ type client struct {
 	server   string
 	requests number
 	holds    health.Holding
-	unlisted bool // it may hold more than the servers list
+	unlisted bool // holds may be incomplete, because wchc or dump was not answered
 }
 
-// clientsOf compares two samples.
+// clientsOf returns the clients in sample s. Request rates are measured since the earlier sample. Watches and
+// ephemeral znodes come from the holders sample.
 func clientsOf(s, earlier, holders *health.Picture) []client {
 	held, unlisted := heldBySession(holders), sessions.NotAnswering(holders, "wchc")
 	noEphemerals := sessions.NoneAnswers(holders, "dump")
@@ -49,7 +50,7 @@ func clientsOf(s, earlier, holders *health.Picture) []client {
 	return all
 }
 
-// lastOps names the requests that servers abbreviate.
+// lastOps maps the servers' abbreviated operation names to display names.
 var lastOps = map[string]string{
 	"PING": "ping", "SESS": "connect", "GETD": "get", "SETD": "set", "CREA": "create", "CREC": "create", "CRET": "create", "DELE": "delete",
 	"EXIS": "exists", "GETC": "ls", "GETA": "acl get", "SETA": "acl set", "MULT": "txn", "SYNC": "sync", "SETW": "watch", "STW2": "watch",
@@ -88,7 +89,7 @@ func milliseconds(d time.Duration) string {
 	return number(float64(d)/float64(time.Millisecond)).String() + "ms"
 }
 
-// describeHoldings says how many watches a session has, and names its ephemeral znodes as far as there is room.
+// describeHoldings formats a session's watch count, followed by the paths of its ephemeral znodes.
 func describeHoldings(h health.Holding) string {
 	text := strings.Join(h.Ephemerals, " ")
 	if n := len(h.Ephemerals); n > 1 {
@@ -110,7 +111,7 @@ func heldBySession(s *health.Picture) map[int64]health.Holding {
 		for id, h := range x.Holdings {
 			sum := all[id]
 			sum.Watches = append(sum.Watches, h.Watches...)
-			if len(sum.Ephemerals) == 0 { // each server lists those of the whole ensemble
+			if len(sum.Ephemerals) == 0 { // take one list only: every server lists all ephemerals in the ensemble
 				sum.Ephemerals = h.Ephemerals
 			}
 			all[id] = sum

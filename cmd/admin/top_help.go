@@ -26,7 +26,7 @@ A chart has a bar for each sample. PEAK is the value of its highest bar.
 
 Esc goes back.`
 
-// helpRows is the page of top that "?" shows.
+// helpRows returns top's help page, which the "?" key opens.
 func helpRows() (rows []screen.Row) {
 	for line := range strings.SplitSeq(topHelp, "\n") {
 		rows = append(rows, screen.Text(line))

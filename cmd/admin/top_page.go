@@ -18,21 +18,21 @@ import (
 // maxSamples is the maximum number of samples in a sparkline.
 const maxSamples = 300
 
-// topPage is top in full screen.
+// topPage is the full-screen view of the top command.
 type topPage struct {
 	window        *screen.Window
 	monitor       *health.Monitor
 	name          string
 	every         time.Duration
-	answerTimeout time.Duration // with a server that does not answer
+	answerTimeout time.Duration // how long each sample waits for a server
 
 	now, before *health.Picture
-	sample      *health.Sample // of now
+	sample      *health.Sample // the sample from which now was derived
 	verdict     health.Verdict
 	history     map[string][]usage // by server
 
 	help                               bool            // the page that explains keys and columns is shown
-	clients                            bool            // the second page is shown
+	clients                            bool            // the clients page is shown instead of the servers page
 	clientSample, previousClientSample *health.Picture // the last two samples that list clients
 	holders                            *health.Picture // the last sample that lists watches and ephemeral znodes
 
@@ -140,7 +140,7 @@ func (p *topPage) Rows(width, height int) []screen.Row {
 	return append(rows, screen.Row{{Text: keys, Style: screen.Faint}})
 }
 
-// heading is the ensemble and the verdict on it.
+// heading returns the title row: the ensemble's name, its health and the sample time.
 func (p *topPage) heading(width int) screen.Row {
 	v := p.verdict
 	style, state := screen.Style(palette.Title), v.Level.String()
@@ -184,13 +184,13 @@ func (p *topPage) historyCharts(server string, width int) (requests, latency str
 	return scaledChart(r, "/s", width), scaledChart(l, "ms", width)
 }
 
-// scaledChart is a sparkline after the value of its highest bar.
+// scaledChart returns a sparkline prefixed with its peak value.
 func scaledChart(values []float64, unit string, width int) string {
 	const scale = len("99999ms ")
 	values = values[max(0, len(values)-(width-scale)):]
 	highest := 0.0
 	for _, v := range values {
-		if v > highest { // never for NaN
+		if v > highest { // skips NaN, unlike max
 			highest = v
 		}
 	}
@@ -209,7 +209,7 @@ func (p *topPage) clientRows(width, height int) []screen.Row {
 	return append(rows, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, p.holders), width, height-len(rows))...)
 }
 
-// noteRows returns a row for each note that has room.
+// noteRows returns one row per note, up to room rows.
 func noteRows(notes []string, room int) []screen.Row {
 	var rows []screen.Row
 	for _, note := range notes[:min(len(notes), max(room, 0))] {
@@ -218,8 +218,8 @@ func noteRows(notes []string, room int) []screen.Row {
 	return rows
 }
 
-// serverColumnsIn returns the columns for a window of this width. They have the names of those of health, of which a
-// narrow window shows the beginning.
+// serverColumnsIn returns the server table's columns for a window width. The headings match the health
+// command, and are truncated in a narrow window.
 func serverColumnsIn(window int) []screen.Column[usage] {
 	const wideWindow = 89
 	outstanding, connections := 8, 7

@@ -25,7 +25,7 @@ type usage struct {
 	Watches     number    `json:"watches"`
 	Behind      number    `json:"behind"` // transactions behind the most advanced server
 	Error       string    `json:"error,omitempty"`
-	Unasked     int       `json:"unasked,omitempty"` // members of the ensemble that have no line
+	Unasked     int       `json:"unasked,omitempty"` // number of members that were not queried and so have no row
 }
 
 // number is a metric, or NaN if the server did not report it.
@@ -61,14 +61,14 @@ func (n number) text(untold string) string {
 // compare sorts high values first and missing ones last.
 func (n number) compare(other number) int { return cmp.Compare(float64(other), float64(n)) }
 
-// usagesOf compares two samples.
+// serverLoads computes the load of each server between the samples earlier and s.
 func usagesOf(s, earlier *health.Picture) []usage {
 	var newest int64
 	for _, x := range s.Servers {
 		newest = max(newest, x.Zxid)
 	}
 	unasked := s.Unasked()
-	led := len(s.Leaders()) > 0 // otherwise a server that was not asked may be ahead of all
+	led := len(s.Leaders()) > 0 // without the leader's zxid, an unqueried server may be ahead of newest
 	all := make([]usage, len(s.Servers))
 	for i := range s.Servers {
 		x, before := &s.Servers[i], &health.Server{}
@@ -101,7 +101,7 @@ func usagesOf(s, earlier *health.Picture) []usage {
 	return all
 }
 
-// usageColumns are the columns of top in a pipe.
+// loadColumns are the columns of top's non-interactive output.
 var usageColumns = []render.Column[usage]{
 	{Name: "time", Cell: func(l usage) any { return l.Time }},
 	{Name: "server", Cell: func(l usage) any { return l.Server }},

@@ -9,8 +9,8 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// catalog is the contexts by name. It reads them one by one, because the library compares each key
-// of a mapping with all others, which takes too long for a file with thousands of contexts.
+// catalog maps names to contexts. It decodes the entries itself, because the YAML library compares every pair
+// of keys in a mapping, which is too slow for thousands of contexts.
 type catalog map[string]Context
 
 // UnmarshalYAML reads a mapping of names to contexts.
@@ -19,10 +19,10 @@ func (c *catalog) UnmarshalYAML(n *yaml.Node) error {
 	return c.add(n, maxMerges)
 }
 
-// maxMerges bounds how deep "<<" may go, since a mapping can name itself there.
+// maxMerges limits the nesting of YAML merge keys ("<<"), since a mapping can merge itself.
 const maxMerges = 10
 
-// add adds the contexts of a mapping.
+// add adds the contexts in a YAML mapping. merges is the remaining depth allowed for merge keys.
 func (c *catalog) add(n *yaml.Node, merges int) error {
 	lines := make(map[string]int)
 	if n = resolved(n); n.Kind != yaml.MappingNode {
@@ -66,9 +66,9 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 	return nil
 }
 
-// read decodes a context and refuses unknown fields.
+// read decodes a context and rejects unknown fields.
 func (c *Context) read(n *yaml.Node) error {
-	if err := n.Decode(c); err != nil { // it also refuses a mapping that contains itself
+	if err := n.Decode(c); err != nil { // Decode also rejects a mapping that contains itself
 		return err
 	}
 	return checkFields(n)
@@ -104,7 +104,7 @@ func checkFields(n *yaml.Node) error {
 	return nil
 }
 
-// sources returns the mappings that "<<" names.
+// mergeSources returns the mappings that the value of a merge key ("<<") refers to.
 func sources(n *yaml.Node) []*yaml.Node {
 	if n = resolved(n); n.Kind == yaml.SequenceNode {
 		return n.Content

@@ -10,11 +10,11 @@ import (
 
 const (
 	choiceFile   = "current"
-	previousFile = "previous" // the choice before it
+	previousFile = "previous" // the choice before the current one
 	formerFile   = "former"   // the name of the cluster that was the choice until it was brought down
 )
 
-// Choice is an ensemble by name: a context or a local cluster, or neither.
+// Choice identifies the default ensemble: a context or a local cluster. At most one field is set.
 type Choice struct {
 	Context string
 	Cluster string
@@ -45,7 +45,7 @@ func (d Dirs) choice(file string) (Choice, error) {
 	return Choice{}, &FileError{filepath.Join(d.State, file), errors.New(`want one line, "context NAME" or "cluster NAME"; remove the file to choose nothing`)}
 }
 
-// Choose makes c the current choice. The zero Choice chooses nothing.
+// Choose makes c the current choice. The zero Choice clears it.
 func (d Dirs) Choose(c Choice) error {
 	if last, err := d.Current(); err == nil && !last.IsZero() && last != c {
 		if err := write(d.State, previousFile, []byte(last.String()+"\n")); err != nil {
@@ -61,8 +61,8 @@ func (d Dirs) Choose(c Choice) error {
 	return write(d.State, choiceFile, []byte(c.String()+"\n"))
 }
 
-// Retire ends the choice of a cluster that was brought down. [Dirs.Former] returns its name until
-// something else is chosen, so that no other ensemble is taken for it.
+// Retire clears the current choice after the chosen cluster was brought down. [Dirs.Former] returns the
+// cluster's name until a new choice is made, so that commands do not silently fall back to another ensemble.
 func (d Dirs) Retire(cluster string) error {
 	if err := write(d.State, formerFile, []byte(cluster+"\n")); err != nil {
 		return err
@@ -70,13 +70,14 @@ func (d Dirs) Retire(cluster string) error {
 	return d.Choose(Choice{})
 }
 
-// Former returns the cluster that [Dirs.Retire] was given, or "" if something was chosen since.
+// Former returns the cluster last passed to [Dirs.Retire], or "" if a new choice was made since.
 func (d Dirs) Former() (string, error) {
 	text, err := read(d.State, formerFile)
 	return strings.TrimSpace(string(text)), err
 }
 
-// ChosenAt returns when [Dirs.Current], or else [Dirs.Former], was stored. It is zero if neither is.
+// ChosenAt returns when the current choice was stored or, if there is none, when a cluster was retired. It
+// returns the zero time if neither exists.
 func (d Dirs) ChosenAt() time.Time {
 	for _, file := range []string{choiceFile, formerFile} {
 		if info, err := os.Stat(filepath.Join(d.State, file)); err == nil && d.State != "" {

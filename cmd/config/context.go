@@ -15,49 +15,49 @@ import (
 
 const contextFile = "config.yaml"
 
-// ErrNoContext is the error of a name that no context has.
+// ErrNoContext is returned when no context has the given name.
 var ErrNoContext = errors.New("no such context")
 
-// Context is a named connection. For a field that is not set, the flags and their defaults hold.
+// Context is a named set of connection settings. Unset fields fall back to the flags and their defaults.
 type Context struct {
 	Servers        []string `yaml:"servers,omitempty"`         // host:port
 	Chroot         string   `yaml:"chroot,omitempty"`          // an absolute path
-	SessionTimeout Duration `yaml:"session_timeout,omitempty"` // asked of the server
-	ConnectTimeout Duration `yaml:"connect_timeout,omitempty"` // until connected
+	SessionTimeout Duration `yaml:"session_timeout,omitempty"` // timeout to request from the server
+	ConnectTimeout Duration `yaml:"connect_timeout,omitempty"` // time limit for connecting
 	Auth           []string `yaml:"auth,omitempty"`            // SCHEME:@FILE or SCHEME:env:VAR, never a secret
-	DefaultACL     string   `yaml:"default_acl,omitempty"`     // of new znodes: entries with commas between them, or "parent"
+	DefaultACL     string   `yaml:"default_acl,omitempty"`     // ACL for new znodes: comma-separated entries, or "parent"
 	TLS            `yaml:",inline"`
 	Kerberos       `yaml:",inline"`
 	MaxBuffer      Size `yaml:"maxbuffer,omitempty"` // the servers' jute.maxbuffer
-	ReadOnly       bool `yaml:"read_only,omitempty"` // commands that write are refused
-	Protected      bool `yaml:"protected,omitempty"` // commands that write need a yes
+	ReadOnly       bool `yaml:"read_only,omitempty"` // reject commands that write
+	Protected      bool `yaml:"protected,omitempty"` // require confirmation for commands that write
 }
 
-// TLS says how the connections of a context are encrypted. Files are PEM, PKCS12 or JKS.
+// TLS holds a context's TLS settings. Files are PEM, PKCS12 or JKS.
 type TLS struct {
-	On       *bool  `yaml:"tls,omitempty"`          // nil: if one of the other fields is set
-	CA       string `yaml:"tls_ca,omitempty"`       // file of the certificates to trust; the system's if it is empty
-	Cert     string `yaml:"tls_cert,omitempty"`     // file of the client's certificate, and of its key unless Key names another
-	Key      string `yaml:"tls_key,omitempty"`      // PEM file
-	Password string `yaml:"tls_password,omitempty"` // of the files: @FILE or env:VAR, never a secret
-	Name     string `yaml:"tls_name,omitempty"`     // the name that server certificates must have instead of the host; * is any
+	On       *bool  `yaml:"tls,omitempty"`          // if nil, inferred from the other fields
+	CA       string `yaml:"tls_ca,omitempty"`       // file of trusted certificates; empty means the system roots
+	Cert     string `yaml:"tls_cert,omitempty"`     // client certificate file; also contains the key unless Key is set
+	Key      string `yaml:"tls_key,omitempty"`      // private key file in PEM format
+	Password string `yaml:"tls_password,omitempty"` // where to find the files' password: @FILE or env:VAR, never a secret
+	Name     string `yaml:"tls_name,omitempty"`     // name expected in server certificates instead of the host; * accepts any
 
-	CAPassword string `yaml:"tls_ca_password,omitempty"` // of CA, if it differs from Password
-	Versions   string `yaml:"tls_versions,omitempty"`    // allowed versions, with commas between them
-	Ciphers    string `yaml:"tls_ciphers,omitempty"`     // allowed cipher suites, with commas between them
+	CAPassword string `yaml:"tls_ca_password,omitempty"` // password source for the CA file, if it differs from Password
+	Versions   string `yaml:"tls_versions,omitempty"`    // allowed versions, comma-separated
+	Ciphers    string `yaml:"tls_ciphers,omitempty"`     // allowed cipher suites, comma-separated
 }
 
-// Kerberos has the settings of the identities "kerberos" and "kerberos:@KEYTAB".
+// Kerberos holds the settings used by the Auth entries "kerberos" and "kerberos:@KEYTAB".
 type Kerberos struct {
-	Principal    string `yaml:"kerberos_principal,omitempty"`    // of the client
+	Principal    string `yaml:"kerberos_principal,omitempty"`    // client principal
 	Service      string `yaml:"kerberos_service,omitempty"`      // a name such as zookeeper, or the servers' principal NAME/HOST@REALM
-	ServerRealm  string `yaml:"kerberos_server_realm,omitempty"` // if it is not the client's
-	Canonicalize *bool  `yaml:"kerberos_canonicalize,omitempty"` // the host in the servers' principal; nil: as krb5.conf says
-	Krb5Conf     string `yaml:"kerberos_config,omitempty"`       // as KRB5_CONFIG
-	Cache        string `yaml:"kerberos_cache,omitempty"`        // as KRB5CCNAME
+	ServerRealm  string `yaml:"kerberos_server_realm,omitempty"` // servers' realm, if it differs from the client's
+	Canonicalize *bool  `yaml:"kerberos_canonicalize,omitempty"` // whether to canonicalize the host in the service principal; nil defers to krb5.conf
+	Krb5Conf     string `yaml:"kerberos_config,omitempty"`       // overrides KRB5_CONFIG
+	Cache        string `yaml:"kerberos_cache,omitempty"`        // overrides KRB5CCNAME
 }
 
-// contexts reads the contexts by name. Without a file there are none. An unknown field is an error,
+// contexts reads all contexts, keyed by name. A missing file counts as empty. An unknown field is an error,
 // because it is probably misspelled.
 func (d Dirs) contexts() (map[string]Context, error) {
 	text, err := read(d.Config, contextFile)
@@ -88,7 +88,7 @@ func parseContexts(text []byte) (catalog, error) {
 	return doc.Contexts, nil
 }
 
-// oneLine returns the first line of an error of the library.
+// oneLine shortens an error from the YAML library to its first line.
 func oneLine(err error) error {
 	if many, ok := errors.AsType[*yaml.TypeError](err); ok && len(many.Errors) > 0 {
 		return errors.New(many.Errors[0])
@@ -110,7 +110,7 @@ func (d Dirs) Context(name string) (Context, error) {
 	return c, nil
 }
 
-// Duration is a duration as ParseDuration reads it.
+// Duration is a time.Duration whose text form is parsed by [ParseDuration].
 type Duration time.Duration
 
 // UnmarshalText reads a duration.
@@ -126,5 +126,5 @@ func (d Dirs) ContextNames() ([]string, error) {
 	return slices.Sorted(maps.Keys(all)), err
 }
 
-// MarshalText writes a duration as UnmarshalText reads it.
+// MarshalText formats the duration in a form that UnmarshalText accepts.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(time.Duration(d).String()), nil }

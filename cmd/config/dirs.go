@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// FileError means that a file of this package cannot be understood.
+// FileError reports an invalid configuration or state file.
 type FileError struct {
 	File string
 	Err  error
@@ -19,27 +19,25 @@ type FileError struct {
 
 func (e *FileError) Error() string { return e.File + ": " + e.Err.Error() }
 
-// Unwrap returns what is wrong with the file.
+// Unwrap returns the underlying error.
 func (e *FileError) Unwrap() error { return e.Err }
 
-// Dirs says where the files are. They need not exist.
+// Dirs holds zooctl's configuration and state directories. They need not exist.
 type Dirs struct {
 	Config string // holds config.yaml
-	State  string // holds current
+	State  string // holds the current [Choice]
 }
 
-// Find returns the directories that the environment names: zooctl under
-// $XDG_CONFIG_HOME and under $XDG_STATE_HOME. The XDG Base Directory
-// Specification gives their defaults ("$HOME/.config", "$HOME/.local/state")
-// and says that "all paths set in these environment variables must be
-// absolute", others are to be ignored. On Windows the defaults are %AppData%
-// and %LocalAppData%. A directory is "" if no variable gives it: reading finds
-// nothing there, and writing is an error.
+// Find returns the zooctl directories under $XDG_CONFIG_HOME and $XDG_STATE_HOME. Following the XDG Base
+// Directory Specification, these default to $HOME/.config and $HOME/.local/state, and relative paths are
+// ignored. On Windows the defaults are %AppData% and %LocalAppData%.
+//
+// A directory is "" if the environment does not determine it. Reads then find nothing, and writes fail.
 func Find(getenv func(string) string) Dirs {
 	return Dirs{Config: userdir.Config(getenv), State: userdir.State(getenv)}
 }
 
-// ContextFile returns the name of the file of contexts.
+// ContextFile returns the path of config.yaml.
 func (d Dirs) ContextFile() string {
 	if d.Config == "" {
 		return filepath.Join("$HOME", ".config", "zooctl", contextFile)
@@ -50,8 +48,7 @@ func (d Dirs) ContextFile() string {
 // errNoHome means that there is no directory to write to.
 var errNoHome = errors.New("no home directory is known: set HOME")
 
-// read returns the content of a file, nil if there is none. A file larger
-// than a person would write is refused before it is read.
+// read returns the content of a file, or nil if it does not exist. Files over 1 MiB are rejected.
 func read(dir, name string) ([]byte, error) {
 	const limit = 1 << 20
 	if dir == "" {
@@ -59,7 +56,7 @@ func read(dir, name string) ([]byte, error) {
 	}
 	file := filepath.Join(dir, name)
 	text, err := plaintext.ReadFile(file, limit)
-	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // HOME=/dev/null
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // ENOTDIR occurs with HOME=/dev/null
 		return nil, nil
 	}
 	if errors.Is(err, plaintext.ErrTooLarge) {

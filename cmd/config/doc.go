@@ -1,13 +1,15 @@
-// Package config reads and writes the user's contexts, which are named connections, and
-// the current choice. Contexts are in config.yaml under the user's configuration
-// directory, the choice is a line in a file under the state directory.
+// Package config reads and writes the user's contexts (named connection settings) and the choice of default
+// ensemble. [Find] returns the [Dirs] whose methods access both. Contexts are stored in config.yaml in the
+// user's configuration directory. The choice is a one-line file in the state directory.
 //
-// The package promises:
+// The package guarantees:
 //
-//   - A file is written as a whole or not at all, and only its owner can read it.
-//   - A change of the contexts keeps comments and order, and changes of several processes.
-//   - A file that cannot be understood is an error that names it. It is never ignored.
+//   - Files are replaced atomically, and only their owner can read them.
+//   - Editing a context preserves comments and order, and concurrent edits by several processes are not lost.
+//   - A file that cannot be parsed is reported by name. It is never ignored.
 //   - No secret is stored.
 //
-// It reads the environment only through the function that it is given.
+// Environment variables are read only through the function passed to Find.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package config

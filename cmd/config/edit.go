@@ -17,11 +17,11 @@ import (
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
-// ErrContextExists is the error of a name that a context has already.
+// ErrContextExists is returned when a context with the given name already exists.
 var ErrContextExists = errors.New("there is a context of this name")
 
-// CheckContextName refuses names that could not be typed or stored: those with blanks, with ':' or
-// '/', which stand between a context and a path, and those that look like a flag.
+// CheckContextName returns an error if name is empty, looks like a flag, or contains spaces, unprintable
+// characters, commas or quotes. It also rejects ':' and '/', which separate the parts of CONTEXT:/PATH.
 func CheckContextName(name string) error {
 	bad := func(r rune) bool {
 		return unicode.IsSpace(r) || !unicode.IsPrint(r) || strings.ContainsRune(`:/,"'`, r)
@@ -38,8 +38,8 @@ func (d Dirs) Contexts() ([]string, map[string]Context, error) {
 	return slices.Sorted(maps.Keys(all)), all, err
 }
 
-// PutContext writes a context into the user's file and keeps the comments there. It replaces one of the same
-// name only if it is told to.
+// PutContext stores a context in config.yaml, preserving the file's comments. If the name is taken and
+// replace is false, it returns [ErrContextExists].
 func (d Dirs) PutContext(name string, c Context, replace bool) error {
 	if err := CheckContextName(name); err != nil {
 		return err
@@ -79,8 +79,8 @@ func (d Dirs) RemoveContext(name string) error {
 	})
 }
 
-// edit calls change with the parsed contexts and their YAML mapping, and writes the mapping back. The new file
-// must parse to the changed contexts.
+// edit updates config.yaml under a file lock. change must apply the same edit to both the parsed contexts and
+// their YAML mapping. The mapping is written back only if it parses to the edited contexts.
 func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) error) error {
 	if d.Config == "" {
 		return errNoHome
@@ -92,7 +92,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if err := lock.Lock(); err != nil {
 		return err
 	}
-	defer func() { _ = lock.Close() }() // the change is written
+	defer func() { _ = lock.Close() }() // an unlock error does not affect the edit
 	all, err := d.contexts()
 	if err != nil {
 		return err
@@ -121,7 +121,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	return write(d.Config, contextFile, text)
 }
 
-// plainMerges removes the tag that the library would write before "<<".
+// clearMergeTags removes the !!merge tag that the YAML library would otherwise print before "<<".
 func plainMerges(n *yaml.Node) {
 	if n.Tag == "!!merge" {
 		n.Tag = ""
@@ -131,7 +131,7 @@ func plainMerges(n *yaml.Node) {
 	}
 }
 
-// contextsIn returns the mapping of contexts in a document, which it adds if it is missing.
+// contextsIn returns the document's "contexts" mapping, creating it if necessary.
 func contextsIn(doc *yaml.Node) *yaml.Node {
 	if len(doc.Content) == 0 || doc.Content[0].Kind != yaml.MappingNode {
 		comments := doc.HeadComment
@@ -145,7 +145,7 @@ func contextsIn(doc *yaml.Node) *yaml.Node {
 	}
 	if value := resolved(root.Content[at+1]); value.Kind == yaml.MappingNode {
 		if len(value.Content) == 0 {
-			value.Style = 0 // "{}" would hold all that is added on one line
+			value.Style = 0 // the flow style of "{}" would put all new entries on one line
 		}
 		return value
 	}

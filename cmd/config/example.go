@@ -1,6 +1,6 @@
 package config
 
-// Example is a complete file of contexts, for people to start from.
+// Example is a complete config.yaml that users can start from.
 const Example = `contexts:
   dev:
     servers: [localhost:2181]

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Size is a number of bytes as ParseSize reads it.
+// Size is a number of bytes whose text form is parsed by [ParseSize].
 type Size int
 
 // maxSize is the size limit of a frame in ZooKeeper's protocol.

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// keptByApplications are the ends of the paths below which a program keeps sequential znodes on purpose, and
-// deletes them by itself.
+// appManagedSuffixes lists path suffixes under which well-known applications deliberately retain sequential
+// znodes and clean them up themselves.
 var keptByApplications = []string{
 	"/task_queue/ddl", // ClickHouse: the last 1000 statements ON CLUSTER
 	// Kafka deletes old notifications only when a new one comes.
@@ -15,7 +15,7 @@ var keptByApplications = []string{
 	"/overseer/async_ids", "/overseer/collection-map-completed", "/overseer/collection-map-failure",
 }
 
-// isKeptByApplication reports whether a program looks after the children of z. parent may be nil.
+// isAppManaged reports whether a well-known application cleans up the children of z. parent may be nil.
 func isKeptByApplication(z *znode, parent *folder) bool {
 	hasEnd := func(end string) bool { return strings.HasSuffix(z.path, end) }
 	return (parent != nil && parent.kept) || isClickHouseTable(z.children) || slices.ContainsFunc(keptByApplications, hasEnd)

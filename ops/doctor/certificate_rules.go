@@ -18,7 +18,7 @@ var certificateRules = []Rule{{
 	ensemble: (*examination).endingCertificates,
 }}
 
-// certificate is one that connections depend on.
+// certificate is a client or server TLS certificate, with its origin.
 type certificate struct {
 	where string // a server, or the client's file
 	*x509.Certificate
@@ -43,8 +43,8 @@ func clientCertificates(secure *ops.TLS) (all []certificate) {
 func serverCertificates(ctx context.Context, cfg *ops.Config, server string) (all []certificate) {
 	ctx, cancel := context.WithTimeout(ctx, max(cfg.ConnectTimeout, ops.DefaultConnectTimeout))
 	defer cancel()
-	chain, roots, _ := cfg.TLS.ServerCertificates(ctx, server) // the verdict names a server that cannot be used
-	if len(roots) > 0 {                                        // a renewed issuer may stand beside the old one
+	chain, roots, _ := cfg.TLS.ServerCertificates(ctx, server) // the health verdict already reports unusable servers
+	if len(roots) > 0 {                                        // the trust store may hold both an old and a renewed root; use the later expiry
 		chain = append(chain, slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }))
 	}
 	for _, c := range slices.CompactFunc(chain, (*x509.Certificate).Equal) {

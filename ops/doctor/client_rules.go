@@ -14,10 +14,10 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// fewClients is the number of clients below which an uneven spread means nothing.
+// fewClients is the number of clients up to which an uneven distribution is not reported.
 const fewClients = 20
 
-// maxWatchers is the number of sessions that may watch one znode.
+// maxWatchers is the threshold of the watch-herd rule, in sessions per znode.
 const maxWatchers = 100
 
 var clientRules = []Rule{
@@ -53,7 +53,7 @@ var clientRules = []Rule{
 	},
 }
 
-// clients returns the clients with a session, without this program, by server.
+// clients returns the clients that have a session, by server address, excluding this process.
 func (s *Servers) clients() map[string][]ops.Client {
 	all := make(map[string][]ops.Client)
 	for _, x := range s.picture().Servers {
@@ -143,7 +143,7 @@ func host(address string) string {
 	return name
 }
 
-// addresses returns where each session comes from.
+// addresses returns the client address of each session.
 func (s *Servers) addresses() map[int64]string {
 	all := make(map[int64]string)
 	for _, x := range s.picture().Servers {
@@ -154,7 +154,7 @@ func (s *Servers) addresses() map[int64]string {
 	return all
 }
 
-// maxHosts is how many holders of watches a finding names.
+// maxHosts limits the client hosts listed in a watch-herd finding.
 const maxHosts = 3
 
 func (s *Servers) herds(limit int64) []evidence {

@@ -9,19 +9,20 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Options say what to examine, and how.
+// Options configures [Examine] and [ExamineServers].
 type Options struct {
 	Root      string    // the subtree to examine; "" is "/"
-	Deep      bool      // also the rules that need a request for each znode
+	Deep      bool      // also apply the rules that need an extra request per znode
 	MaxBuffer int       // the servers' jute.maxbuffer; 0 is [ops.MaxRequest]
-	Now       time.Time // what ages count from; the zero time is now
-	Known     []Finding // from an earlier examination: they are not reported again
+	Now       time.Time // reference time for ages; zero means the current time
+	Known     []Finding // baseline findings from an earlier run, which are not reported again
 
-	// InLine returns the znodes that queue for a lock among the children of path.
+	// InLine returns the children of path that are lock contenders (holders or waiters). If it is nil, the
+	// lock rules find nothing.
 	InLine func(path string, children []string) ([]string, error)
 }
 
-// Finding is one thing that is wrong.
+// Finding is a problem detected by a rule.
 type Finding struct {
 	Rule      string   `json:"rule"`
 	Severity  Severity `json:"severity"`
@@ -43,7 +44,7 @@ type Report struct {
 	Unchecked []Unchecked `json:"unchecked,omitempty"`
 }
 
-// Unchecked names rules that lack data from some servers.
+// Unchecked lists rules that could not be checked because some servers did not provide the data.
 type Unchecked struct {
 	Rules   []string `json:"rules"`
 	Servers []string `json:"servers"`
@@ -67,8 +68,8 @@ type examination struct {
 	servers  *Servers
 	rules    []Rule
 	found    map[string][]Finding // by rule
-	known    map[[2]string]bool   // rule and place
-	allKnown map[string]bool      // rules with more findings than were kept
+	known    map[[2]string]bool   // baseline findings, keyed by rule ID and Finding.Where
+	allKnown map[string]bool      // rules whose baseline was truncated; all their findings count as known
 
 	znodes   int
 	sessions map[int64]*sessionEphemerals
@@ -90,13 +91,13 @@ func newExamination(servers *Servers, o Options) *examination {
 	return s
 }
 
-// ExamineServers applies the rules that need no znodes, for an ensemble that opens no session.
+// ExamineServers applies only the rules that do not read znodes. Use it when no session can be opened.
 func ExamineServers(servers *Servers, o Options) *Report {
 	return newExamination(servers, o).applyFinalRules()
 }
 
-// Examine applies all rules to an ensemble. If some znodes cannot be read, the error is of the type
-// [ops.Failures], and the report has what the others show.
+// Examine applies all rules to an ensemble. If some znodes cannot be read, it returns a report on the rest
+// together with an [ops.Failures] error.
 func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (*Report, error) {
 	s := newExamination(servers, o)
 	err := s.walk(ctx, conn)
@@ -118,7 +119,7 @@ func (s *examination) applyFinalRules() *Report {
 	return &Report{Findings: s.findings(), Znodes: s.znodes, Unchecked: s.uncheckedRules()}
 }
 
-// report adds a finding, unless there is no evidence or it is known.
+// report adds a finding, unless the evidence is empty or the finding is in the baseline.
 func (s *examination) report(r *Rule, where, what string) {
 	if what == "" || s.allKnown[r.ID] || s.known[[2]string{r.ID, where}] {
 		return

@@ -68,11 +68,11 @@ type queue struct {
 	owner         int64  // the session that owns the first znode, or 0
 	since         ops.Stat
 	owners        map[int64]bool // the sessions in the queue
-	allowsSeveral bool           // several may be first: a semaphore, or readers
-	isElection    bool           // it is an election for certain
+	allowsSeveral bool           // there may be several holders, as with a semaphore or read locks
+	isElection    bool           // the znode names identify the queue as an election
 }
 
-// add notes a sequential child, if clients queue with such names.
+// add records a sequential child if its name is that of a lock contender.
 func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	if s.InLine == nil {
 		return
@@ -102,7 +102,7 @@ type lockWait struct {
 	path   string
 }
 
-// recordWaits keeps which sessions wait for the holder.
+// recordWaits adds an edge from each waiter to the holder in the wait-for graph.
 func (q *queue) recordWaits(s *examination, path string) {
 	if q.allowsSeveral || q.isElection || q.owner == 0 || len(q.owners) < 2 {
 		return
@@ -115,12 +115,12 @@ func (q *queue) recordWaits(s *examination, path string) {
 	}
 }
 
-// cycles returns sessions that wait for each other, one cycle for each group of them.
+// cycles finds deadlocks by a depth-first search of the sessions' wait-for graph.
 func (s *examination) cycles() []evidence {
 	var all []evidence
 	done := make(map[int64]bool)
 	var trail []int64
-	var taken []lockWait // from each session of the trail to the next
+	var taken []lockWait // taken[i] is the edge followed from trail[i]
 	var follow func(session int64)
 	follow = func(session int64) {
 		if i := slices.Index(trail, session); i >= 0 {
@@ -157,7 +157,7 @@ func describeCycle(sessions []int64, waits []lockWait) evidence {
 	return evidence{where: paths[0], what: strings.Join(parts, ", ") + ", and each holds what the one before waits for"}
 }
 
-// eachSession looks at the ephemeral znodes of each session.
+// eachSession calls describe for each session and returns the non-empty results as evidence.
 func (s *examination) eachSession(describe func(*sessionEphemerals) string) []evidence {
 	var all []evidence
 	for _, session := range slices.Sorted(maps.Keys(s.sessions)) {

@@ -21,17 +21,17 @@ var openRecipeRule = Rule{
 	hint: closeRecipe,
 }
 
-// recipeACLs applies openRecipeRule. It reads the ACLs of many recipes at once, and of no other znodes than
-// those above them.
+// recipeACLs applies openRecipeRule. It reads ACLs in batches, and only for recipe znodes and their
+// ancestors.
 type recipeACLs struct {
 	scene *examination
 	conn  *ops.Conn
 
 	recipes  []recipeZnodes
-	reported string // the last recipe with a finding, which also stands for those inside it
+	reported string // path of the last recipe reported; recipes nested in it are skipped
 }
 
-// recipeZnodes is the path of a recipe, followed by its folders.
+// recipeZnodes is the path of a recipe, followed by the paths of its fixed child znodes.
 type recipeZnodes []string
 
 func (r *recipeACLs) add(ctx context.Context, z *znode) error {
@@ -72,7 +72,7 @@ func (r *recipeACLs) flush(ctx context.Context) error {
 	return nil
 }
 
-// read returns the ACLs of the recipes' znodes and of all above them.
+// read returns the ACLs of the batched recipe znodes and their ancestors.
 func (r *recipeACLs) read(ctx context.Context) (map[string]ops.FoundACL, error) {
 	acls := make(map[string]ops.FoundACL)
 	var paths []string

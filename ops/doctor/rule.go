@@ -1,9 +1,11 @@
-// Package doctor finds what is wrong with an ensemble, or soon will be: its servers, their configuration
-// and clients, and the tree of znodes.
+// Package doctor finds current and impending problems in an ensemble's servers, configuration, clients and
+// znodes. It changes nothing.
 //
-// A [Rule] is one thing to look for. The rules are in the files that end with _rules.go, a group in each.
-// [Examine] reads the tree once, whatever the number of rules, and keeps no more of it than a few numbers
-// for each session. It changes nothing.
+// Call [Ask] to collect data from the servers, and then [Examine] to get a [Report] of findings. [Rules]
+// lists the checks. [Servers.Lost] predicts the effect of losing servers.
+//
+// Examine scans the tree once for all rules and does not hold it in memory. The rules are defined by topic in
+// the *_rules.go files.
 package doctor
 
 import (
@@ -15,17 +17,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Severity says how much a finding matters.
+// Severity is the importance of a finding.
 type Severity int
 
 // The severities, in order.
 const (
 	Info     Severity = iota // good to know
-	Warning                  // it will hurt, or does a little
+	Warning                  // causes minor problems now, or will cause problems later
 	Critical                 // clients fail, or are about to
 )
 
-// String returns the severity as people read it.
+// String returns "info", "warning" or "critical".
 func (s Severity) String() string { return [...]string{"info", "warning", "critical"}[s] }
 
 // MarshalText writes a severity as [Severity.String] does.
@@ -42,31 +44,33 @@ func (s *Severity) UnmarshalText(text []byte) error {
 	return fmt.Errorf("%q is not a severity", text)
 }
 
-// Rule is one check. One of its functions is set: it gets the rule's limit and returns the evidence, or
-// nothing if all is well.
+// Rule describes one check.
 type Rule struct {
 	ID       string
 	Severity Severity
-	Looks    string // what it looks at
+	Looks    string // description of the data that the rule inspects
 	when     string // the condition for a finding; %s stands for the limit
 	limit    int64
-	show     func(int64) string // writes the limit
-	Source   string             // what the threshold follows from
-	Advice   string             // what to do
-	hint     hints.Hint         // the source of Advice, if that names a command; its one value is the path of a finding
-	Deep     bool               // it needs a request for each znode
-	needs    []string           // the words that servers have to answer for it
+	show     func(int64) string // formats limit for when
+	Source   string             // reference or rationale for the threshold
+	Advice   string             // suggested fix
+	hint     hints.Hint         // template for Advice if it suggests a command; takes the finding's path
+	Deep     bool               // needs an extra request per znode, so it runs only with Options.Deep
+	needs    []string           // required server data, as named in health.Unseen.What
 
+	// At most one of these check functions is set. Its int64 argument is limit. It returns the evidence, which is
+	// empty if there is no problem.
 	znode    func(*examination, *znode, int64) string
-	folder   func(*examination, *folder, int64) string // after its children
+	folder   func(*examination, *folder, int64) string // called after the children were visited
 	acl      func([]wire.ACL) string
 	ensemble func(*examination, int64) []evidence
 }
 
-// evidence is what a rule has found, and where: at a path, a server or a client, or "".
+// evidence describes a problem that a rule found. where is a path, a server, a client, or "" for the whole
+// ensemble.
 type evidence struct{ where, what string }
 
-// Threshold says when the rule fires.
+// Threshold describes the condition under which the rule reports a finding.
 func (r *Rule) Threshold() string {
 	if r.show == nil {
 		return r.when
@@ -74,7 +78,7 @@ func (r *Rule) Threshold() string {
 	return fmt.Sprintf(r.when, r.show(r.limit))
 }
 
-// adviceAt returns the advice for a finding. It has the place of the finding in it, if that is a path.
+// adviceAt returns the suggested fix for a finding, with where filled in if it is a path.
 func (r *Rule) adviceAt(where string) string {
 	switch {
 	case r.hint == "":
@@ -85,7 +89,7 @@ func (r *Rule) adviceAt(where string) string {
 	return r.hint.With()
 }
 
-// Rules returns all rules, by their groups.
+// Rules returns all rules, grouped by topic.
 func Rules() []Rule {
 	rules := slices.Concat(serverRules, certificateRules, clientRules, znodeRules, lockRules)
 	for i := range rules {

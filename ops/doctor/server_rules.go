@@ -19,7 +19,7 @@ const (
 	showLoad       hints.Hint = "`zooctl top` shows which server and client are busy; look at the disks and at pauses of Java"
 )
 
-// membersZnode is how package health names the list of members if it cannot be read.
+// membersZnode is the health.Unseen.What value for a member list that could not be read.
 const membersZnode = "/zookeeper/config"
 
 var serverRules = []Rule{
@@ -134,10 +134,12 @@ var serverRules = []Rule{
 	},
 }
 
-// fewEvents is the minimum number of events for an average: the first ones after a start are slow.
+// minEvents is the number of events needed for a meaningful average, since the first events after startup are
+// slow.
 const fewEvents = 1000
 
-// overMetric finds servers with an average, in milliseconds, over the limit.
+// overMetric returns a check that reports servers whose metric name, an average in milliseconds, exceeds the
+// limit. count is the metric that counts the events.
 func overMetric(name, count string) func(*examination, int64) []evidence {
 	return func(s *examination, limit int64) []evidence {
 		var all []evidence
@@ -162,7 +164,7 @@ func (s *Servers) troubles(level health.Level) []evidence {
 	return all
 }
 
-// census returns what is known of the members; nil if they are unknown.
+// census returns the known state of the members, or nil if the member list is unknown.
 func (s *Servers) census() *quorum.Census {
 	if p := s.picture(); !p.Assumed {
 		return p.Census
@@ -178,7 +180,7 @@ func setOf(ids []int64) quorum.Set {
 	return all
 }
 
-// value is what one server says.
+// serverValue is a value reported by one server.
 type value struct{ server, text string }
 
 // collectValues returns the non-empty results of a function for each serving server.

@@ -20,24 +20,24 @@ type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
 
-	seen    *health.Picture             // of Sample
+	seen    *health.Picture             // result of Sample.Picture
 	listed  map[string]int              // how many watches each server has listed
-	began   time.Time                   // before the sessions of the sample were opened
+	began   time.Time                   // time just before the sample's sessions were opened
 	watches map[string]map[int64]bool   // the sessions that watch each path
-	digests map[string]map[int64]string // checksums of each server's tree, by the transaction before them
+	digests map[string]map[int64]string // tree digests by server and zxid
 	unseen  map[string][]health.Unseen
 
 	certificates []certificate
 }
 
-// Ask asks the servers how they are, and for what only doctor needs: their clients, the watches, and the
-// checksums of their trees. With deep it asks for the watches, however many there are.
+// Ask collects each server's health, clients, watches and tree digests. Servers with very many watches are
+// asked to list them only if deep is true.
 func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
 	sample, verdict := m.Examine(ctx)
 	began := sample.Time
-	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // or no server has clients
+	if verdict.Level != health.Down && len(sample.Picture().Serving()) > 0 { // otherwise there are no clients to list
 		sample = m.Sample(ctx, health.Detail{Clients: true})
 	}
 	s := newServers(sample, verdict)
@@ -46,7 +46,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 	var mu sync.Mutex
 	for _, x := range s.picture().Servers {
 		if x.Err != nil {
-			continue // the verdict says so
+			continue // already reported in the verdict
 		}
 		if cfg.Ensemble.TLS != nil {
 			wg.Go(func() {
@@ -81,15 +81,16 @@ func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	}
 }
 
-// picture returns the sample by servers.
+// picture returns the sample with one entry per server.
 func (s *Servers) picture() *health.Picture {
 	if s.seen == nil {
-		return s.Sample.Picture() // the caller has made s
+		return s.Sample.Picture() // s was not created by Ask
 	}
 	return s.seen
 }
 
-// omittedMetrics returns the figures that a server has left out of its answers, as ZooKeeper 3.4 and ClickHouse Keeper do.
+// omittedMetrics returns the metrics and settings missing from a server's replies. ZooKeeper 3.4 and
+// ClickHouse Keeper omit some.
 func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 	var all []health.Unseen
 	_, hasMntr := x.Metrics[health.Watches]
@@ -107,7 +108,7 @@ func (s *Servers) omittedMetrics(x *health.Server) []health.Unseen {
 	return all
 }
 
-// serverQuery is a four-letter word, and the command of the AdminServer that tells the same as JSON.
+// serverQuery is a four-letter word, the equivalent AdminServer command, and a parser for both replies.
 type serverQuery struct {
 	word, command string
 	read          func(s *Servers, server, text string) error
@@ -145,8 +146,8 @@ func (s *Servers) recordWatch(server, path string, session int64) {
 	s.watches[path][session] = true
 }
 
-// readWatches reads the answer to wchp: a path on each line, and after a tab on the next ones the sessions
-// that watch it. That of the AdminServer is an object.
+// readWatches parses a wchp reply, in which each path is followed by tab-indented lines with the sessions
+// that watch it. It also accepts the AdminServer's JSON form.
 func (s *Servers) readWatches(server, text string) error {
 	s.listed[server] = 0
 	if strings.HasPrefix(text, "{") {
@@ -179,8 +180,8 @@ func (s *Servers) readWatches(server, text string) error {
 	return nil
 }
 
-// readDigests reads the answer to hash, which is empty if the server keeps no checksums: on each line a
-// transaction and the checksum of the tree after it. That of the AdminServer is an object.
+// readDigests parses a hash reply, in which each line has a zxid and the tree digest after that transaction.
+// The reply is empty if the server keeps no digests. It also accepts the AdminServer's JSON form.
 func (s *Servers) readDigests(server, text string) error {
 	all := make(map[int64]string)
 	s.digests[server] = all

@@ -9,13 +9,12 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// uncheckedRules says which rules lack data, and why.
+// uncheckedRules returns the rules that could not be checked, with the reasons.
 func (s *examination) uncheckedRules() []Unchecked {
 	return slices.Concat(s.unansweredRules(), s.unaskedServers(), s.servers.unlistedWatches())
 }
 
-// unansweredRules says which rules lack an answer of a server, once for all answers that are missing for the
-// same reason.
+// unansweredRules returns the rules for which a server did not provide data, grouped by reason.
 func (s *examination) unansweredRules() []Unchecked {
 	var all []Unchecked
 	add := func(to []string, what string) []string {
@@ -42,7 +41,7 @@ func (s *examination) unansweredRules() []Unchecked {
 	return all
 }
 
-// unaskedServers names the servers on which no rule was checked.
+// unaskedServers reports the servers that were not queried at all, and the rules affected.
 func (s *examination) unaskedServers() []Unchecked {
 	p := s.servers.picture()
 	u := Unchecked{Words: []string{}, Why: strings.Join(p.Gaps(), "; ")}
@@ -67,7 +66,7 @@ func (s *examination) unaskedServers() []Unchecked {
 	return []Unchecked{u}
 }
 
-// dependsOnAll reports whether a rule needs more than the servers that were asked have told.
+// dependsOnAll reports whether a rule's result depends on the servers that were not queried.
 func (s *examination) dependsOnAll(r *Rule) bool {
 	c := s.servers.picture().Census
 	switch {
@@ -80,8 +79,8 @@ func (s *examination) dependsOnAll(r *Rule) bool {
 	return !slices.Equal(r.needs, []string{membersZnode})
 }
 
-// unlistedWatches names the servers with watches that could hide a herd. Apache ZooKeeper counts watches on
-// children, but wchp does not list them.
+// unlistedWatches reports the servers on which the watch rules may have missed a problem. Apache ZooKeeper
+// counts child watches, but wchp does not list them.
 func (s *Servers) unlistedWatches() []Unchecked {
 	u := Unchecked{Rules: []string{"watch-herd", "heavy-watcher"}, Words: []string{}}
 	hidden, counted := 0, true

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/sequence"
 )
 
-// znode is one that rules look at.
+// znode is the information about a znode that rules inspect.
 type znode struct {
 	path     string
 	depth    int
@@ -22,23 +22,24 @@ type folder struct {
 	znode
 
 	old   int   // sequential, persistent znodes that are older than oldAge
-	after int64 // the counter that the names of its persistent children need
+	after int64 // lowest sequence counter that exceeds all its persistent children's numbers
 	queue queue
-	kept  bool // a known program looks after its children
+	kept  bool // a well-known application cleans up its children
 }
 
-// sessionEphemerals are the ephemeral znodes of a session.
+// sessionEphemerals summarizes a session's ephemeral znodes and the locks that it waits for.
 type sessionEphemerals struct {
 	znodes  int
-	bytes   int    // of their paths
-	example string // one of them
+	bytes   int    // total encoded size of the paths
+	example string // one of the paths
 	waits   []lockWait
 }
 
-// walk applies the rules to each znode, and to each folder when its children have been seen.
+// walk scans the tree. It applies the znode rules to each znode, and the parent rules once a znode's children
+// have been visited.
 func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	var failures ops.Failures
-	var open []*folder // the one being visited and those above it
+	var open []*folder // stack of parent znodes whose children are still being visited
 	leave := func(depth int) {
 		for len(open) > 0 && open[len(open)-1].depth >= depth {
 			s.leaveFolder(open[len(open)-1])
@@ -124,7 +125,7 @@ func (s *examination) leaveFolder(f *folder) {
 	}
 }
 
-// add notes what a child shows of its folder.
+// add updates the parent's summary with one child.
 func (f *folder) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
 	if !sequence.InName(name) {
@@ -144,7 +145,7 @@ func (f *folder) add(s *examination, child *znode) {
 // aclBatch is how many ACLs are read together.
 const aclBatch = 1000
 
-// aclReader applies the rules for ACLs, to many znodes at once.
+// aclReader reads ACLs in batches and applies the ACL rules to them.
 type aclReader struct {
 	scene    *examination
 	conn     *ops.Conn

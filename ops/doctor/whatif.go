@@ -24,24 +24,25 @@ const (
 	CannotTell = "cannot tell"
 )
 
-// Loss is what follows from the loss of servers.
+// Loss is the predicted effect of losing some servers.
 type Loss struct {
-	Answer   string   `json:"answer"` // for writes: GoesOn, Stops or CannotTell
-	Why      string   `json:"why"`    // the count of votes, or what is missing for it
+	Answer   string   `json:"answer"` // whether writes continue: GoesOn, Stops or CannotTell
+	Why      string   `json:"why"`    // the vote count, or why votes could not be counted
 	Lost     []string `json:"lost"`
 	Voters   int      `json:"voters"`            // voters in the ensemble
 	Left     int      `json:"left"`              // remaining voters that are in sync
 	Serves   bool     `json:"serves"`            // a quorum is certain to be left
-	Spare    int      `json:"spare"`             // how many more can be lost then, whichever they are
+	Spare    int      `json:"spare"`             // how many more voters can then be lost, in the worst case
 	Elects   bool     `json:"elects"`            // the leader is lost
 	Moving   int      `json:"moving"`            // clients that have to connect to another server
 	Stay     int      `json:"stay"`              // clients of the other servers
 	Assumed  bool     `json:"assumed,omitempty"` // the servers do not list the members, so Voters counts the named ones
 	Expiring []string `json:"expiring,omitempty"`
 
-	// Unknown has the JSON names of the fields that are not known. They hold a lower bound, and are null in JSON.
+	// Unknown lists the JSON names of the fields whose values are uncertain. Those fields hold a lower bound,
+	// and are null in JSON.
 	Unknown []string `json:"unknown,omitempty"`
-	// Gaps says which servers were not asked.
+	// Gaps describes the servers that were not queried.
 	Gaps []string `json:"gaps,omitempty"`
 }
 
@@ -78,8 +79,8 @@ func (l *Loss) unknownIf(unknown bool, fields ...string) {
 // ErrNoSuchServer means that a named server, or the size of the ensemble, is unknown.
 var ErrNoSuchServer = errors.New("no such server")
 
-// Lost says what would follow if servers were lost: "leader", or addresses, hosts or numbers of servers,
-// separated by commas. A host stands for all its servers.
+// Lost predicts the effect of losing the named servers. names is a comma-separated list of addresses, hosts,
+// server IDs or "leader". A host stands for all servers on it.
 func (s *Servers) Lost(names string) (*Loss, error) {
 	p := s.picture()
 	l := &Loss{Lost: []string{}, Assumed: p.Assumed, Gaps: p.Gaps()}
@@ -102,7 +103,7 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 	return l, nil
 }
 
-// withoutCensus returns the answer where no votes can be counted.
+// withoutCensus returns the prediction for an ensemble whose votes cannot be counted.
 func (s *Servers) withoutCensus(p *health.Picture) (answer, why string) {
 	if s.Verdict.Level == health.Down && len(p.Serving()) == 0 && len(p.Servers) > 1 {
 		return Stops, "they have stopped already: " + s.Verdict.Troubles[0].What
@@ -110,7 +111,7 @@ func (s *Servers) withoutCensus(p *health.Picture) (answer, why string) {
 	return CannotTell, s.voteCountCaveat(p)
 }
 
-// voteCountCaveat says why a count of votes means nothing, or "".
+// voteCountCaveat returns the reason why a vote count would be meaningless, or "".
 func (s *Servers) voteCountCaveat(p *health.Picture) string {
 	var what []string
 	for _, t := range s.Verdict.Troubles {
@@ -145,7 +146,8 @@ func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 	}
 }
 
-// countClients counts the clients that move, stay and may expire.
+// countClients counts the clients that must reconnect and those that stay, and lists those whose sessions may
+// expire.
 func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	var longest time.Duration
 	for _, x := range p.Servers {
@@ -177,12 +179,12 @@ func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	l.unknownIf(lacksLost || (lacksOthers && !keepsLeader) || (longest == 0 && l.Voters > 1), "expiring")
 }
 
-// lostServers are the servers that a user has named.
+// lostServers is the set of servers whose loss is being simulated.
 type lostServers struct {
 	members   quorum.Set
-	leader    bool            // the leader, too, whichever member it is
-	addresses map[string]bool // of those that were asked
-	unasked   bool            // some were not asked on their own
+	leader    bool            // includes the leader, whose identity is unknown
+	addresses map[string]bool // addresses of the lost servers that were queried
+	unasked   bool            // some lost servers were not queried directly
 	names     []string
 }
 
@@ -211,7 +213,7 @@ func (v *lostServers) add(name string) {
 	}
 }
 
-// addAsked adds the servers with a name that have an address of their own.
+// addAsked adds the directly queried servers that match name.
 func (v *lostServers) addAsked(p *health.Picture, name string) (found bool) {
 	for _, x := range p.Servers {
 		id, isMember := x.Member()
@@ -228,7 +230,8 @@ func (v *lostServers) addAsked(p *health.Picture, name string) (found bool) {
 	return found
 }
 
-// addMissing adds the members with a name that have no address of their own.
+// addMissing adds the servers that match name in the member list, which includes members that were not
+// queried.
 func (v *lostServers) addMissing(p *health.Picture, name string) (found bool) {
 	if p.Members == nil {
 		return false
@@ -253,7 +256,7 @@ func (v *lostServers) addMissing(p *health.Picture, name string) (found bool) {
 	return found
 }
 
-// matchesName reports whether a user means a server by a name.
+// matchesName reports whether a user-supplied name refers to server x.
 func matchesName(x *health.Server, name string) bool {
 	if name == "leader" {
 		return x.OnlyLeads() || (x.Err == nil && (x.Role == health.Leader || x.Role == health.Standalone))
@@ -268,8 +271,8 @@ func sameAddress(name, address string) bool {
 	return name == address || (err == nil && namePort == ownPort && sameHost(nameHost, ownHost))
 }
 
-// sameHost compares hosts by meaning, without a look-up. A number is the id of a server, and the start of an IP
-// address is no short name.
+// sameHost reports whether name and host denote the same host, without a DNS lookup. A bare number is a
+// server ID, and the first part of an IP address does not count as a short host name.
 func sameHost(name, host string) bool {
 	var hosts quorum.Hosts
 	_, err := strconv.Atoi(name)

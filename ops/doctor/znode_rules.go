@@ -22,7 +22,7 @@ const (
 	admins      = "ZooKeeper Administrator's Guide"
 )
 
-// oldAge is the age from which a persistent sequential znode seems forgotten.
+// oldAge is the age after which a persistent sequential znode is considered leaked.
 const oldAge = 7 * 24 * time.Hour
 
 var znodeRules = []Rule{
@@ -106,7 +106,7 @@ var znodeRules = []Rule{
 	openRecipeRule,
 }
 
-// nearBuffer reports whether a message of some bytes needs a part of jute.maxbuffer, in percent.
+// nearBuffer reports whether size bytes is at least part percent of jute.maxbuffer.
 func (s *examination) nearBuffer(size int, part int64) bool {
 	return int64(size)*100 >= int64(s.MaxBuffer)*part
 }

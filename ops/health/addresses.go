@@ -11,22 +11,22 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// origin says why an address is asked.
+// origin records where a target's address came from.
 type origin struct {
 	name       string // the configured address, if this is one of its several IP addresses
-	discovered bool   // the list of members gave the address, or its host
+	discovered bool   // the address or its host came from the member list
 	member     int64  // the member that was discovered
-	guessed    bool   // the list has no port for it, so it got that of another server
+	guessed    bool   // the member list has no client port, so another server's port was assumed
 }
 
 const (
-	// lookUpTime limits the look-up of names. A name that takes longer is asked and compared as it is.
+	// lookupTimeout limits DNS lookups. A name that takes longer is dialled and compared unresolved.
 	lookUpTime = time.Second
-	// maxDiscovered is the number of server ids that Apache ZooKeeper can tell apart in its sessions.
+	// maxDiscovered limits discovery to the number of server IDs that fit in the top byte of a session ID.
 	maxDiscovered = 256
 )
 
-// resolve adds the addresses of hosts to those that the Monitor knows.
+// resolve looks up host names and adds the results to the Monitor's cache.
 func (m *Monitor) resolve(ctx context.Context, names []string) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookUpTime, m.cfg.Ensemble.ConnectTimeout/4))
 	defer cancel()
@@ -39,8 +39,8 @@ func (m *Monitor) resolve(ctx context.Context, names []string) {
 	}
 }
 
-// buildTargets makes a target of each configured address, or of each IP address of a name that has several. It keeps
-// the targets that exist.
+// buildTargets creates a target for each configured address, or for each IP address if a name resolves to
+// several. Existing targets are reused.
 func (m *Monitor) buildTargets(ctx context.Context) {
 	var names []string
 	for _, address := range m.cfg.Ensemble.Servers {
@@ -95,7 +95,7 @@ func (m *Monitor) hasTarget(targets []*target, address string) bool {
 
 func (m *Monitor) newTarget(address string, from origin) *target {
 	t := &target{cfg: &m.cfg, address: address, origin: from, tls: m.cfg.Ensemble.TLS}
-	if t.tls != nil && t.tls.ServerName == "" && from.name != "" { // the certificate is for the name
+	if t.tls != nil && t.tls.ServerName == "" && from.name != "" { // verify the certificate against the name, not the IP address
 		named := *t.tls
 		named.ServerName, _ = quorum.Split(from.name)
 		t.tls = &named
@@ -103,7 +103,8 @@ func (m *Monitor) newTarget(address string, from origin) *target {
 	return t
 }
 
-// resolveMembers looks up the hosts of the members, if names have to be compared that are spelled differently.
+// resolveMembers looks up the members' hosts if addresses need to be matched: with Config.Discover, after a
+// failure, or when member lists differ.
 func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 	var names []string
 	var first *Members
@@ -127,7 +128,7 @@ func (m *Monitor) resolveMembers(ctx context.Context, s *Sample) {
 	s.reach = m.next.reach
 }
 
-// discover returns targets for the members that are not asked at their own address yet.
+// discover returns new targets for the members that are not yet queried directly.
 func (m *Monitor) discover(s *Sample) []*target {
 	p := s.Picture()
 	if p.Members == nil {
@@ -147,8 +148,8 @@ func (m *Monitor) discover(s *Sample) []*target {
 	return found
 }
 
-// usualPort returns the port for clients of the first member that serves. With clientPort in zoo.cfg, the list
-// of members has none.
+// usualPort returns the client port of the first serving member, as a guess for the others. The member list
+// contains no client ports if zoo.cfg sets clientPort.
 func (p *Picture) usualPort() string {
 	key := "clientPort"
 	if p.reach.secure {

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// probePause is the time for which the servers behind an address count as seen.
+	// probeInterval is how often the servers behind a load balancer are rediscovered.
 	probePause = 10 * time.Second
 	// maxProbes limits the sessions that one sample opens at one address.
 	maxProbes = 32
@@ -18,8 +18,9 @@ const (
 
 var errShared = errors.New("the address leads to several servers; --discover asks each of them")
 
-// detectBalancer finds out whether the address is that of a load balancer, by the server ids of further sessions. It
-// does so only if members are missing or the servers contradict each other.
+// detectBalancer checks whether the address is a load balancer, by opening more sessions and comparing the
+// server IDs in their session IDs. It probes only if there are fewer addresses than voters, or the last
+// sample was contradictory.
 func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 	if s.Members == nil || t.origin.discovered || s.Conf[keeperID] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
 		return
@@ -33,7 +34,8 @@ func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 	if len(t.settled.behind) < 2 {
 		return
 	}
-	// Each word has had a connection of its own, to any of the servers.
+	// Discard the per-server data: each four-letter word used a separate connection, which may have reached
+	// any backend.
 	s.Behind = t.settled.behind
 	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
 	for _, word := range []string{"srvr", "mntr", "conf", "cons", "wchc"} {
@@ -43,7 +45,8 @@ func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 	}
 }
 
-// findBehind opens sessions until it has met all members, or no new one for a while.
+// findBackends returns the IDs of the servers behind the address. It opens sessions until it has seen all
+// members, or several attempts in a row find no new server.
 func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
 	members := len(s.Members.Servers)
 	met := quorum.Set{s.ID: true}
@@ -58,14 +61,15 @@ func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
 		if id := s.Members.fullID(session); !met[id] {
 			met[id] = true
 			ids = append(ids, id)
-			left = 4 * members // it is a balancer, and may choose at random
+			left = 4 * members // confirmed as a balancer: try longer, since it may pick at random
 		}
 	}
 	slices.Sort(ids)
 	return ids
 }
 
-// openAndClose opens a session and closes it. A server that hangs behind the address gets only a part of the time.
+// openAndClose opens and closes a session, and returns its ID. It uses a quarter of the timeout, so that a
+// hung backend cannot use up the whole sample.
 func (t *target) openAndClose(ctx context.Context) (session int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout/4)
 	defer cancel()

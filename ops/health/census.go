@@ -9,10 +9,11 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// nonVotingFollowers is the part of SyncedFollowers that is not in the list of members, since ZooKeeper 3.6.
+// nonVotingFollowers is the metric for how many SyncedFollowers are not in the member list. It exists since
+// ZooKeeper 3.6.
 const nonVotingFollowers = "synced_non_voting_followers"
 
-// takeCensus finds out which members are up.
+// takeCensus sets p.Census, which records which members are up.
 func (p *Picture) takeCensus() {
 	serving := p.serving()
 	switch {
@@ -66,7 +67,7 @@ func (p *Picture) countMembers() {
 	p.Census = c
 }
 
-// memberOf returns which member a server is, or nil.
+// memberOf returns the member ID of server x, or nil if it is unknown.
 func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 	for _, m := range p.Members.Servers {
 		answered := slices.Equal(x.ids(), []int64{m.ID}) && !p.isOfOtherEnsemble(x)
@@ -78,21 +79,21 @@ func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 	return nil
 }
 
-// allListed reports whether the user names servers as the list of members does. A failed address that is not in
-// the list is then no member's.
+// allListed reports whether every member has a client address in the member list, and every serving server
+// was reached at its listed address. If so, a failed address that is not listed does not belong to a member.
 func (p *Picture) allListed() bool {
 	lacksAddress := func(m Member) bool { return quorum.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
 	indirect := func(x Server) bool { return !p.isDirect(&x) }
 	return !slices.ContainsFunc(p.Members.Servers, lacksAddress) && !slices.ContainsFunc(p.serving(), indirect)
 }
 
-// isDown reports whether a server has lost its vote. One that only refuses this client has not.
+// isDown reports whether a server cannot vote. A server that merely rejects this client is not down.
 func isDown(x *Server) bool {
 	votes := x.Role == Leader || x.Role == Follower
 	return x.Err != nil && !x.Unknown() && (!votes || errors.Is(x.Err, ops.ErrNoQuorum))
 }
 
-// askLeader adds the leader, and its count of voters.
+// addLeaderInfo records in c which member is the leader, and how many voters it reports as in sync.
 func (p *Picture) askLeader(c *quorum.Census) {
 	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.isOfOtherEnsemble(&x) })
 	if len(leaders) == 1 {
@@ -110,7 +111,7 @@ func (p *Picture) askLeader(c *quorum.Census) {
 		guests = float64(len(p.nonMemberFollowers()))
 	}
 	synced := int(followers-guests) + 1
-	hung := 0 // the leader counts these for syncLimit ticks
+	hung := 0 // the leader keeps counting hung followers for syncLimit ticks
 	for _, x := range p.Servers {
 		if isDown(&x) && !tcp.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {
 			hung++
@@ -119,7 +120,8 @@ func (p *Picture) askLeader(c *quorum.Census) {
 	c.Synced = &quorum.Range{Min: synced - hung, Max: synced}
 }
 
-// nonMemberFollowers returns the followers that are no members: not yet, or not any more.
+// nonMemberFollowers returns the followers that are not in the member list, because they were removed or not
+// yet added.
 func (p *Picture) nonMemberFollowers() []Server {
 	return slices.DeleteFunc(p.serving(), func(x Server) bool {
 		_, isMember := x.Member()
@@ -127,13 +129,13 @@ func (p *Picture) nonMemberFollowers() []Server {
 	})
 }
 
-// countNamed counts a standalone server, or else the servers that were asked: ZooKeeper 3.4 has no list of
-// members. It gives up where the answers show that there are more.
+// countNamed builds the census without a member list, for a standalone server or ZooKeeper 3.4. It assumes
+// that the queried servers are the whole ensemble, and leaves p.Census nil if the replies indicate otherwise.
 func (p *Picture) countNamed() {
 	alone := slices.IndexFunc(p.Servers, func(x Server) bool { return x.Err == nil && x.Role == Standalone })
 	c := newCensus()
 	for i := range p.Servers {
-		x, id := &p.Servers[i], int64(i) // a server that is down does not tell its id
+		x, id := &p.Servers[i], int64(i) // use the index, since a server that is down reports no ID
 		if alone >= 0 && i != alone {
 			continue
 		}

@@ -1,12 +1,17 @@
-// Package health collects the state of an ensemble's servers, and judges it.
+// Package health collects the state of an ensemble's servers and decides whether the ensemble is healthy.
 //
-// A [Monitor] asks all of them at once, by every way that they answer: four-letter words on the client
-// port, the AdminServer, Prometheus, and a session. Each [Monitor.Sample] is one value per server, and says
-// what could not be seen, and why. A Monitor keeps its sessions, so that a sample costs a server two short
-// connections and two requests, and may be taken every second. [Server.Rate] compares two of them.
+// For a one-time check, call [NewMonitor] and then [Monitor.Examine], which returns a [Sample] and a
+// [Verdict]. To poll, call [Monitor.Sample] and pass the result to [Judge]. [Server.Rate] compares two
+// samples.
 //
-// A sample has a value for each address. [Sample.Picture] tells the servers behind them apart, and finds out
-// which members are up. [Judge] gives the verdict.
+// A [Monitor] queries all servers concurrently, using four-letter words, a client session and, if configured,
+// the AdminServer and the Prometheus endpoint. A sample records which data was unavailable, and why. Sessions
+// are reused, so a sample costs each server two short connections and two requests, and may be taken every
+// second.
 //
-// The package changes no znode. It opens and closes sessions, and each has a quorum check that the root exists.
+// A Sample has one entry per address. [Sample.Picture] merges addresses that belong to the same server, and
+// determines which members are up.
+//
+// The package changes no znodes. To test that a quorum can commit, each new session sends a transaction that
+// only checks that the root exists.
 package health

@@ -9,15 +9,18 @@ import (
 )
 
 const (
-	// judgePause is the time between two samples that must both show two leaders. A change of leader takes less.
+	// resampleDelay is the time between two samples that must both show two leaders. A normal leader change
+	// is faster.
 	judgePause = 500 * time.Millisecond
-	// leastSecondLook is for servers that have just answered, if a silent one has used up the time limit.
+	// minResampleTimeout is the minimum time allowed for the second sample, in case an unresponsive server
+	// used up the timeout.
 	leastSecondLook = time.Second
 	awaitPause      = 500 * time.Millisecond
 )
 
-// Examine takes a sample and judges it. Where the servers seem to have two leaders, it opens new sessions on
-// those that serve, and looks again. Both looks share the time limit.
+// Examine takes a sample and returns it with a verdict. If there appear to be two leaders, it samples the
+// serving servers again on new sessions, to rule out a leader change. The second sample gets the rest of the
+// connect timeout, but at least a second.
 func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	s := m.Sample(ctx, Detail{})
 	if m.cfg.Alone {
@@ -34,7 +37,7 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 	return second, Judge(second, s)
 }
 
-// resampleServing returns the last sample with new answers from the servers that serve.
+// resampleServing returns a copy of last with fresh data for the servers that were serving.
 func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.Duration) *Sample {
 	var serving []*target
 	for i, x := range last.Servers {
@@ -56,8 +59,8 @@ func (m *Monitor) resampleServing(ctx context.Context, last *Sample, limit time.
 	return &s
 }
 
-// Await examines the servers until they are healthy, for limit at most. It returns the last examination that was
-// not cut short, if there is one. With the limit 0 it examines them once.
+// Await calls [Monitor.Examine] until the verdict is healthy or limit has passed. It returns the last
+// examination that was not interrupted, if there is one. If limit is 0, it examines once.
 func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verdict) {
 	if limit == 0 {
 		return m.Examine(ctx)
@@ -66,7 +69,7 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	defer cancel()
 	s, v := m.Examine(ctx)
 	for v.Level != Healthy && await.Pause(ctx, awaitPause) {
-		m.Close() // only a new session shows that a server still grants one
+		m.Close() // reconnect, to verify that the servers still accept new sessions
 		if next, verdict := m.Examine(ctx); ctx.Err() == nil {
 			s, v = next, verdict
 		}
@@ -74,7 +77,7 @@ func (m *Monitor) Await(ctx context.Context, limit time.Duration) (*Sample, Verd
 	return s, v
 }
 
-// judgeAlone asks of each server only that it serves and commits.
+// judgeAlone returns the verdict for Config.Alone: each server only has to serve clients and commit writes.
 func judgeAlone(s *Sample) Verdict {
 	troubles := s.Picture().monitorFailures()
 	for _, x := range s.Servers {

@@ -8,13 +8,13 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// Unasked returns how many members the ensemble has besides those that were asked.
+// Unasked returns the number of ensemble members that were not queried.
 func (s *Sample) Unasked() int { return s.Picture().Unasked() }
 
-// Unasked returns how many members the ensemble has besides those that were asked.
+// Unasked returns the number of ensemble members that were not queried.
 func (p *Picture) Unasked() int { return len(p.Missing) - p.unplaced }
 
-// Gaps returns a sentence for each part of the ensemble that the picture lacks.
+// Gaps returns messages describing the members that are unknown, were not queried or could not be reached.
 func (p *Picture) Gaps() []string {
 	var all []string
 	switch {
@@ -47,7 +47,7 @@ func (p *Picture) unasked() string {
 	return "not asked: " + which + "; the list of members has no usable address, so use --servers"
 }
 
-// hasClientAddress reports whether any server lists an address for the clients of a member.
+// hasClientAddress reports whether any server lists a client address for a member.
 func (p *Picture) hasClientAddress(id int64) bool {
 	return slices.ContainsFunc(p.lists, func(x Server) bool { return x.Members.clientAddress(id, &p.reach) != "" })
 }
@@ -61,7 +61,7 @@ func (p *Picture) unknownMembers() string {
 	return "the members are unknown: the servers do not list them, and not all were asked; name all in --servers"
 }
 
-// Doubt says why the loss of a server cannot be calculated, or "".
+// Doubt returns the reason why the effect of losing a server cannot be predicted, or "" if it can.
 func (p *Picture) Doubt() string {
 	if p.Census == nil {
 		return strings.Join(p.Gaps(), "; ")

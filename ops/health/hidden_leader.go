@@ -15,8 +15,8 @@ var (
 	errMayLead   = errtext.New(ops.ErrNoQuorum, "it runs but serves no requests: it has no quorum, or is the leader and has leaderServes=no")
 )
 
-// findHiddenLeader recognizes a leader that takes no clients. Followers that commit have a leader, so that is the
-// voter that is left if all others follow or do not run.
+// findHiddenLeader identifies a leader that runs with leaderServes=no. If followers can commit, there must be
+// a leader. If all voters but one are followers or not running, the remaining voter is that leader.
 func (p *Picture) findHiddenLeader() {
 	serving := p.serving()
 	hasRole := func(role Role) bool {

@@ -11,8 +11,8 @@ import (
 
 // Holding lists the ephemeral znodes and watches of a session on one server.
 type Holding struct {
-	Ephemerals []string // every server knows all of them
-	Watches    []string // those that were set on this server
+	Ephemerals []string // complete, since every server knows all ephemerals
+	Watches    []string // only the watches set on this server
 }
 
 // holdings are the four-letter words that list ephemeral znodes and watches, each with the equivalent
@@ -25,7 +25,7 @@ var holdings = []struct {
 	{"wchc", "watches", "session_id_to_watched_paths", func(h *Holding) *[]string { return &h.Watches }},
 }
 
-// readSessionHoldings asks what each session holds.
+// readSessionHoldings fetches the ephemeral znodes and watches of each session.
 func (t *target) readSessionHoldings(ctx context.Context, a *answers) {
 	all := make(map[int64]*Holding)
 	for _, h := range holdings {
@@ -50,8 +50,8 @@ func (t *target) readSessionHoldings(ctx context.Context, a *answers) {
 	a.Holdings = all
 }
 
-// parsePaths reads the paths of each session in the answers to dump and wchc: lines that begin with a tab
-// below one that has the session alone.
+// parsePaths returns the paths by session from a dump or wchc reply, where a line with a session ID is
+// followed by tab-indented paths.
 func parsePaths(text string) map[int64][]string {
 	all := make(map[int64][]string)
 	session := int64(0)
@@ -71,7 +71,7 @@ func parsePaths(text string) map[int64][]string {
 	return all
 }
 
-// parseAdminPaths reads the same in an answer of an AdminServer, which writes sessions as decimal numbers.
+// parseAdminPaths is like parsePaths for an AdminServer reply, which has decimal session IDs.
 func parseAdminPaths(answer []byte, field string) (map[int64][]string, error) {
 	var reported map[string]json.RawMessage
 	if err := json.Unmarshal(answer, &reported); err != nil {

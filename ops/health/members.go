@@ -15,12 +15,12 @@ import (
 // configPath is the znode in which the servers keep the members of the ensemble.
 const configPath = "/zookeeper/config"
 
-// Members are the servers of an ensemble, as one of them knows it.
+// Members is an ensemble's member list, as reported by one server.
 type Members struct {
-	Version int64    // the transaction that has changed them last
-	Servers []Member // by their numbers
+	Version int64    // zxid of the last membership change
+	Servers []Member // sorted by ID
 
-	groups quorum.Quorum // without its voters
+	groups quorum.Quorum // groups and weights only; the quorum method adds the voters
 }
 
 // Member is one server of an ensemble.
@@ -37,7 +37,7 @@ func ParseMembers(text string) *Members {
 	if len(lines) == 0 {
 		return nil
 	}
-	version, _ := strconv.ParseUint(hex, 16, 64) // 0 is none
+	version, _ := strconv.ParseUint(hex, 16, 64) // 0 if there is no version
 	m := &Members{Version: int64(version), groups: quorum.ParseGroups(text)}
 	for _, line := range lines {
 		// ClickHouse Keeper writes ROLE;PRIORITY where ZooKeeper has the address for clients.
@@ -53,7 +53,7 @@ func ParseMembers(text string) *Members {
 // Voters returns how many servers vote.
 func (m *Members) Voters() int { return len(m.quorum().Voters) }
 
-// String writes the members in one line, without their addresses for clients.
+// String formats the members on one line, without their client addresses.
 func (m *Members) String() string {
 	q := m.quorum()
 	var parts []string
@@ -91,7 +91,8 @@ func (m *Members) find(id int64) (Member, bool) {
 	return m.Servers[i], true
 }
 
-// fullID returns the id of the server that has opened a session. A session id has only its lowest byte.
+// fullID returns the ID of the server that created a session. A session ID contains only the low byte of the
+// server ID, so the rest comes from the member list if that is unambiguous.
 func (m *Members) fullID(session int64) int64 {
 	low := int64(uint64(session) >> 56)
 	if m == nil {
@@ -111,15 +112,16 @@ func (m *Members) sameQuorum(other *Members) bool {
 	return slices.Equal(a.Voters, b.Voters) && maps.EqualFunc(a.Groups, b.Groups, slices.Equal) && sameWeights
 }
 
-// same reports whether two lists mean the same. It ignores the addresses for clients, which a server often
-// knows only of itself.
+// same reports whether two member lists are equivalent. It ignores client addresses, since a server often
+// knows only its own.
 func (m *Members) same(other *Members, hosts quorum.Hosts) bool {
 	return m.sameQuorum(other) && slices.EqualFunc(m.Servers, other.Servers, func(a, b Member) bool {
 		return a.ID == b.ID && hosts.ComparePeers(a.Peer, b.Peer) != quorum.Different
 	})
 }
 
-// sharesMember reports whether two lists can be those of one ensemble: they have a member in common.
+// sharesMember reports whether two member lists have a member in common, and so may describe the same
+// ensemble.
 func (m *Members) sharesMember(other *Members, hosts quorum.Hosts) bool {
 	matches := make(map[quorum.Match]bool)
 	for _, a := range m.Servers {
@@ -130,7 +132,7 @@ func (m *Members) sharesMember(other *Members, hosts quorum.Hosts) bool {
 	return matches[quorum.Equal] || (matches[quorum.Possible] && !matches[quorum.Different])
 }
 
-// ownHost returns the host of a member, or "" if it is unknown or another member has it, too.
+// ownHost returns a member's host, or "" if it is a wildcard or shared with another member.
 func (m *Members) ownHost(member Member, hosts quorum.Hosts) string {
 	host, _ := quorum.Split(member.Peer)
 	shared := slices.ContainsFunc(m.Servers, func(s Member) bool {
@@ -143,13 +145,13 @@ func (m *Members) ownHost(member Member, hosts quorum.Hosts) string {
 	return host
 }
 
-// clientAddress returns the address for clients in the line of a member, or "".
+// clientAddress returns a member's configured client address, or "".
 func (m *Members) clientAddress(id int64, r *reach) string {
 	member, _ := m.find(id)
 	return quorum.ClientAddress(member.Peer, member.Client, r.secure)
 }
 
-// isAt reports whether the list says that an address is that of a member.
+// isAt reports whether address belongs to the member id according to this list.
 func (m *Members) isAt(id int64, address string, r *reach) bool {
 	member, ok := m.find(id)
 	if !ok {

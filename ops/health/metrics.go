@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// readMonitor reads the answer of an AdminServer to its command monitor into s.
+// readMonitor parses the reply to the AdminServer's monitor command into s.
 func readMonitor(s *Server, text string) error {
 	var reported map[string]any
 	if err := json.Unmarshal([]byte(text), &reported); err != nil {
@@ -22,7 +22,7 @@ func readMonitor(s *Server, text string) error {
 	return nil
 }
 
-// readMetrics reads the page that is made for Prometheus into s. Its lines are as `fsynctime_sum 3.0`.
+// readMetrics parses a Prometheus metrics page, with lines such as `fsynctime_sum 3.0`, into s.
 func readMetrics(s *Server, text string) error {
 	before := len(s.Metrics)
 	for line := range strings.Lines(wholeLines(text)) {
@@ -72,8 +72,8 @@ func (m Metrics) summarize() {
 	}
 }
 
-// parseConfiguration reads the answer of an AdminServer to its command configuration, by the names of conf:
-// tick_time is tickTime there.
+// parseConfiguration parses the reply to the AdminServer's configuration command. It converts the keys to the
+// names that conf uses, such as tick_time to tickTime.
 func parseConfiguration(answer []byte) (map[string]string, error) {
 	var reported map[string]any
 	d := json.NewDecoder(bytes.NewReader(answer))

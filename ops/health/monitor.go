@@ -13,52 +13,54 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// Config says which servers to ask, and how.
+// Config specifies which servers a [Monitor] queries, and how.
 type Config struct {
 	Ensemble    ops.Config // its ConnectTimeout bounds a sample
 	AdminPort   int        // the port of each server's AdminServer; 0 is none
 	MetricsPort int        // the port of each server's Prometheus metrics; 0 is none
 
-	// Discover also asks the members that the servers name, with the identities of Ensemble. A sample can then
-	// take twice the ConnectTimeout.
+	// Discover also queries the other servers in the member list, using Ensemble's credentials. A sample can
+	// then take twice the ConnectTimeout.
 	Discover bool
-	// Alone makes [Monitor.Examine] ask only whether the named servers serve and commit, whatever the others do.
+	// Alone makes [Monitor.Examine] check only that the configured servers serve clients and commit writes,
+	// regardless of the other members.
 	Alone bool
 }
 
-// Detail says what a sample has besides figures.
+// Detail selects optional data to include in a sample besides the metrics.
 type Detail struct {
-	Clients  bool // the connections of each server. A server with many takes time for them
-	Holdings bool // what each session holds. This takes more time
+	Clients  bool // each server's connections; slow if there are many
+	Holdings bool // each session's ephemeral znodes and watches; slower still
 }
 
-// Monitor asks the servers of one ensemble, again and again. One sample is taken at a time.
+// Monitor samples the servers of one ensemble, reusing its sessions between samples. It is not safe for
+// concurrent use.
 type Monitor struct {
 	cfg     Config
 	lookUp  quorum.LookUp
-	targets []*target // the named ones first
+	targets []*target // configured targets first, then discovered ones
 	next    round
 	names   map[string]bool // hosts that were looked up
 }
 
-// reach says how addresses are compared. Its map is replaced, never changed.
+// reach holds the information needed to compare server addresses. The hosts map is copy-on-write.
 type reach struct {
 	hosts  quorum.Hosts
 	secure bool // clients use TLS
 }
 
-// round is what all targets of one sample need to know.
+// round is the state shared by all targets during one sample.
 type round struct {
 	reach
 
-	named   int  // addresses of the configuration
+	named   int  // number of distinct configured addresses
 	trouble bool // a server failed in the last sample
 	suspect bool // the last sample contradicted itself, as if an address led to several servers
 }
 
 // Sample is the state of all servers at one time.
 type Sample struct {
-	Time time.Time // when they were asked
+	Time time.Time // when the queries were sent
 	// Servers has an entry for each address, in the order of the configuration; then come the discovered ones.
 	// A name with several IP addresses has an entry for each.
 	Servers []Server
@@ -71,8 +73,8 @@ type Sample struct {
 func NewMonitor(cfg Config) *Monitor {
 	e := &cfg.Ensemble
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)
-	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil // it asks servers, and waits for none
-	e.ReadOnly = false                                // its one transaction changes nothing
+	e.Chroot, e.StartTimeout, e.Starting = "", 0, nil // report on the servers as they are, without waiting for them to start
+	e.ReadOnly = false                                // allow commitNoop, which changes nothing
 	m := &Monitor{cfg: cfg, names: make(map[string]bool)}
 	m.next.secure = e.TLS != nil
 	m.lookUp = func(ctx context.Context, host string) ([]netip.Addr, error) {
@@ -81,14 +83,15 @@ func NewMonitor(cfg Config) *Monitor {
 	return m
 }
 
-// Sample asks all servers at once. It returns within the ConnectTimeout: a server that has not answered by
-// then says so in its Err.
+// Sample queries all servers concurrently. A server that does not answer within the ConnectTimeout has its
+// Err set.
 func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 	return m.Glance(ctx, detail, m.cfg.Ensemble.ConnectTimeout+time.Second)
 }
 
-// Glance is Sample for a caller that polls. It waits for patience at most, and only once for a server that
-// hangs. Such a server has ErrSilent until a later Glance returns its answer.
+// Glance is like [Monitor.Sample], but for polling: it waits at most timeout for answers. A slower server is
+// reported with [ErrSilent] while its query continues in the background. Later calls do not wait for that
+// server, but return its answer once it has arrived.
 func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Duration) *Sample {
 	if len(m.targets) == 0 || m.next.trouble { // a server that failed may have a new address
 		m.buildTargets(ctx)
@@ -107,13 +110,13 @@ func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Durat
 	return s
 }
 
-// collect asks some targets at once.
+// collect queries targets concurrently and returns the results in the same order.
 func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail, patience time.Duration) []Server {
-	r := m.next // a copy, since a question can outlast the sample
+	r := m.next // copied because a request can outlive the sample
 	for _, t := range targets {
 		t.ask(ctx, detail, &r)
 	}
-	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // the servers are left at the end of ctx
+	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // cancelling ctx already ends the requests themselves
 	defer cancel()
 	all := make([]Server, len(targets))
 	for i, t := range targets {
@@ -122,7 +125,7 @@ func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail,
 	return all
 }
 
-// Close ends the sessions of the Monitor. A later sample opens new ones.
+// Close closes the Monitor's sessions. A later sample opens new ones.
 func (m *Monitor) Close() { closeAll(m.targets) }
 
 func closeAll(targets []*target) {

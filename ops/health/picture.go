@@ -7,25 +7,26 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// Picture is a sample by servers instead of addresses, with what follows from it for the quorum.
+// Picture is an analysed [Sample]. It has one entry per server instead of one per address, and includes the
+// state of the quorum.
 type Picture struct {
 	Sample // with one entry for each server, however many addresses it has
 
-	Members *Members // those of the ensemble; nil if it is standalone or does not list them
-	Missing []int64  // the members that no answer and no failure is known to be of
-	Assumed bool     // the servers cannot list their members, so those that were asked count as all
+	Members *Members // member list; nil for a standalone server or if it is unavailable
+	Missing []int64  // members that no reply or failure could be attributed to
+	Assumed bool     // there is no member list, so the queried servers are assumed to be all
 
-	// Census calculates quorums for the packages of zooctl. It is nil if no server serves, or if the
-	// members are unknown.
+	// Census records which members are up, for quorum calculations inside zooctl. It is nil if no server is
+	// serving or the members are unknown.
 	Census *quorum.Census
 
 	own       map[int64]bool // the Monitor's sessions
-	lists     []Server       // the servers of the ensemble that list the current version of the members
+	lists     []Server       // servers that reported the current version of the member list
 	unreached []Server       // discovered addresses that failed, and may be wrong
-	unplaced  int            // failed addresses that belong to some of Missing
+	unplaced  int            // number of failed addresses assumed to belong to members in Missing
 }
 
-// Picture tells the servers of the sample apart.
+// Picture merges the addresses that belong to the same server, and determines which members are up.
 func (s *Sample) Picture() *Picture {
 	p := &Picture{Sample: *s, own: make(map[int64]bool)}
 	for _, x := range s.Servers {
@@ -44,18 +45,19 @@ func (s *Sample) Picture() *Picture {
 	return p
 }
 
-// IsClient reports whether a session is that of another client than the Monitor.
+// IsClient reports whether a session belongs to a client other than the Monitor.
 func (p *Picture) IsClient(session int64) bool { return session != 0 && !p.own[session] }
 
-// Drifts reports whether the servers have lists of members that differ in meaning.
+// Drifts reports whether the servers disagree on the member list.
 func (p *Picture) Drifts() bool {
 	return p.Members != nil && slices.ContainsFunc(p.serving(), func(x Server) bool {
 		return x.Members != nil && !x.Members.same(p.Members, p.reach.hosts)
 	})
 }
 
-// authoritativeMembers returns the list of members that counts. Of the ensemble with the most servers, that is the
-// leader's; or else the newest, or the most common.
+// authoritativeMembers chooses among the member lists that the servers reported. If they span several
+// ensembles, it uses the ensemble with the most serving servers. It then prefers the leader's list, the
+// newest, and the most common, in that order.
 func (p *Picture) authoritativeMembers() *Members {
 	listing := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Members == nil || x.Role == Standalone })
 	var best *Members
@@ -81,12 +83,12 @@ func boolToInt(yes bool) int64 {
 	return 0
 }
 
-// isOfOtherEnsemble reports whether a server that serves belongs to another ensemble than the members.
+// isOfOtherEnsemble reports whether the serving server x is outside the ensemble that p.Members describes.
 func (p *Picture) isOfOtherEnsemble(x *Server) bool {
 	return p.Members != nil && (x.Role == Standalone || (x.Members != nil && !x.Members.sharesMember(p.Members, p.reach.hosts)))
 }
 
-// mergeAliases leaves one entry for each server.
+// mergeAliases merges the entries that refer to the same server, recording the extra addresses in Aliases.
 func (p *Picture) mergeAliases() {
 	var all []Server
 	for _, x := range p.Servers {
@@ -99,7 +101,7 @@ func (p *Picture) mergeAliases() {
 			continue
 		}
 		kept := all[i]
-		if p.isDirect(&x) && !p.isDirect(&kept) { // another address may be that of a balancer
+		if p.isDirect(&x) && !p.isDirect(&kept) { // prefer the listed address, since the other may be a load balancer
 			kept, x = x, kept
 		}
 		names := slices.Concat(kept.Aliases, x.Aliases, []string{x.Address})
@@ -110,13 +112,14 @@ func (p *Picture) mergeAliases() {
 	p.Servers = all
 }
 
-// isDirect reports whether a server serves at the address that the list of members has for it.
+// isDirect reports whether x is serving at its address from the member list.
 func (p *Picture) isDirect(x *Server) bool {
 	return p.Members != nil && len(x.ids()) == 1 && !p.isOfOtherEnsemble(x) && p.isAt(x.ID, x.Address)
 }
 
-// isAt reports whether the servers list an address as that of a member. Followers go before the leader: after a
-// restart with a changed zoo.cfg, the leader of Apache ZooKeeper shows the old list from its snapshot.
+// isAt reports whether the member lists assign address to the member id. Followers' lists take precedence,
+// because after a restart with a changed zoo.cfg, an Apache ZooKeeper leader reports the old list from its
+// snapshot.
 func (p *Picture) isAt(id int64, address string) bool {
 	byLeader, elsewhere := false, false
 	for _, x := range p.lists {
@@ -147,13 +150,14 @@ func (p *Picture) sameServer(x, y *Server) bool {
 	return !haveDuplicateID(x, y)
 }
 
-// haveDuplicateID reports whether two servers have the same id and are not the same.
+// haveDuplicateID reports whether x and y are different servers with the same ID.
 func haveDuplicateID(x, y *Server) bool {
 	return len(x.ids()) == 1 && slices.Equal(x.ids(), y.ids()) && x.fresh && y.fresh && sameProcess(x, y) == quorum.No
 }
 
-// sameProcess answers whether one process has opened the sessions of two entries. Apache ZooKeeper counts
-// session ids up from its start time, with 65536 for each millisecond. ClickHouse Keeper counts from 1.
+// sameProcess infers from their session IDs whether x and y are the same server process. Apache ZooKeeper
+// seeds its session counter with its start time in milliseconds times 65536, so nearby IDs come from the same
+// process. ClickHouse Keeper counts from 1, which allows no conclusion.
 func sameProcess(x, y *Server) quorum.Answer {
 	const near, counter = 1 << 15, 1 << 32
 	switch distance := x.Session - y.Session; {
@@ -165,8 +169,8 @@ func sameProcess(x, y *Server) quorum.Answer {
 	return quorum.No
 }
 
-// dropDetours removes the addresses that add nothing: a balancer in front of servers that have their own entry,
-// and failed addresses that the user has not named and that stand for no missing server.
+// dropRedundant removes entries that add no information: a load balancer whose backends all have their own
+// entries, and failed addresses that the user did not specify and that represent no missing server.
 func (p *Picture) dropDetours() {
 	seen, single := p.seen(), make(quorum.Set)
 	for _, x := range p.Servers {
@@ -201,8 +205,9 @@ func (p *Picture) servesAs(name string) bool {
 	return slices.ContainsFunc(p.serving(), func(x Server) bool { return slices.Contains(x.Aliases, name) })
 }
 
-// trustsFailure reports whether the failure of a discovered address tells about its server. It does if another member
-// serves at such an address. Otherwise the members may be in another network, or use another port.
+// trustsFailure reports whether a failure at a discovered address shows that the server is down. It does only
+// if another member was reached at its listed address. Otherwise the members may be on an unreachable
+// network, or the guessed port may be wrong.
 func (p *Picture) trustsFailure(failed *Server) bool {
 	_, port := quorum.Split(failed.Address)
 	return slices.ContainsFunc(p.Servers, func(x Server) bool {
@@ -211,7 +216,7 @@ func (p *Picture) trustsFailure(failed *Server) bool {
 	})
 }
 
-// seen returns the servers of the ensemble that serve.
+// servingIDs returns the IDs of this ensemble's servers that are serving.
 func (p *Picture) seen() quorum.Set {
 	all := make(quorum.Set)
 	for _, x := range p.Servers {
@@ -228,7 +233,7 @@ func (p *Picture) seen() quorum.Set {
 // Serving returns the ids of the servers of this ensemble that have opened a session, members or not.
 func (p *Picture) Serving() []int64 { return slices.Sorted(maps.Keys(p.seen())) }
 
-// contradictory reports whether the servers have two leaders, or the transactions of two.
+// contradictory reports whether the servers show more than one leader or epoch.
 func (p *Picture) contradictory() bool {
 	return len(p.leaders()) > 1 || len(p.epochs()) > 1
 }

@@ -9,10 +9,11 @@ import (
 // ErrSilent is the Err of a server that has not answered in time.
 var ErrSilent = errors.New("it does not answer")
 
-// silenceError is the error with which a slow server finally failed, or ErrSilent.
+// silenceError marks a failure as a timeout. It wraps the error with which a slow server eventually failed,
+// or ErrSilent.
 type silenceError struct{ error }
 
-// Is makes every silence match ErrSilent.
+// Is makes every silenceError match ErrSilent.
 func (silenceError) Is(target error) bool { return target == ErrSilent }
 
 // Unwrap returns the reason.
@@ -38,14 +39,15 @@ func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
 	q := &pendingRequest{cancel, make(chan answer, 1)}
 	t.pending = q
-	go func() { // awaitAnswer or drop waits for it
+	go func() { // awaitAnswer or cancelPending receives the result
 		began := time.Now()
 		s := t.sample(ctx, detail, r)
 		q.answer <- answer{s, time.Since(began)}
 	}()
 }
 
-// awaitAnswer returns the answer. It waits for it until over is closed, unless the last one took longer than patience.
+// awaitAnswer waits for the pending request's result until over is closed. If the server has already timed
+// out, it only polls, so that a hung server does not delay every sample.
 func (t *target) awaitAnswer(over <-chan struct{}, patience time.Duration) Server {
 	if t.timeoutErr == nil {
 		select {
@@ -77,7 +79,7 @@ func (t *target) acceptAnswer(a answer, patience time.Duration) Server {
 	return a.Server
 }
 
-// cancelPending ends the question.
+// cancelPending cancels the pending request, if any, and waits for it to finish.
 func (t *target) cancelPending() {
 	if t.pending != nil {
 		t.pending.cancel()

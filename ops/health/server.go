@@ -17,45 +17,45 @@ const (
 	Follower   Role = "follower"
 	Observer   Role = "observer"
 	Standalone Role = "standalone"
-	ReadOnly   Role = "read-only" // it has no quorum, and serves reads alone
+	ReadOnly   Role = "read-only" // has no quorum and serves only reads
 )
 
 // Server is the state that one server has reported.
 type Server struct {
 	Address string    // as configured; with an IP address if the name has several
 	Time    time.Time // when it reported the metrics
-	Err     error     // why it opens no session; nil if it serves
+	Err     error     // why the server is not serving; nil if it is
 
-	ID      int64   // its number in the ensemble, or 0
-	Role    Role    // or ""
+	ID      int64   // server ID (myid), or 0 if unknown
+	Role    Role    // "" if unknown
 	Version string  // such as 3.9.5, or ""
 	Zxid    int64   // the last transaction that it has applied, or 0
 	Metrics Metrics // raw metrics; unreported ones are missing
 
-	Session int64         // that of the Monitor, which is one of the Clients
+	Session int64         // ID of the Monitor's session, which also appears in Clients
 	Opened  time.Duration // how long a session took to open
-	Synced  time.Duration // a round trip to the leader, through this server
+	Synced  time.Duration // duration of a sync, which is a round trip to the leader
 
 	Conf     map[string]string  // the answer to conf: tickTime, maxClientCnxns, dataDir, …
 	Members  *Members           // the ensemble as this server knows it, or nil
-	Clients  []ops.Client       // on request
-	Holdings map[int64]*Holding // on request, by session
+	Clients  []ops.Client       // only with Detail.Clients
+	Holdings map[int64]*Holding // by session; only with Detail.Holdings
 	Unseen   []Unseen
 
 	Aliases []string // in a Picture: the other addresses and names of this server
-	Behind  []int64  // the ids of the servers at Address, if it leads to several; their figures are then unknown
+	Behind  []int64  // backend server IDs if Address is a load balancer; Metrics is then empty
 
 	origin        origin
 	tls           *ops.TLS
 	fresh         bool    // Session was opened for this sample
 	timedOut      bool    // it has not answered srvr within the time limit
-	membersHidden bool    // the server has a list of members, and does not show it
-	probes        []int64 // the sessions that have found Behind
-	member        *int64  // in a Picture: the member that this is, if known
+	membersHidden bool    // the server has a member list, but it could not be read
+	probes        []int64 // sessions opened to determine Behind
+	member        *int64  // in a Picture: the member ID, if known
 }
 
-// Member returns which member of the ensemble a server of a [Picture] is. That is unknown for a server that does
-// not serve, unless the list of members has its address.
+// Member returns the member ID of a server in a [Picture]. For a server that is not serving, the ID is known
+// only if its address is in the member list.
 func (s *Server) Member() (id int64, known bool) {
 	if s.member == nil {
 		return 0, false
@@ -63,11 +63,12 @@ func (s *Server) Member() (id int64, known bool) {
 	return *s.member, true
 }
 
-// Unknown reports whether Err comes from the settings of the Monitor, and says nothing about the server.
+// Unknown reports whether Err was caused by the Monitor's own settings, so that the server's state is
+// unknown.
 func (s *Server) Unknown() bool { return ops.IsSettingsError(s.Err) }
 
-// OnlyLeads reports whether a server of a [Picture] is the leader and takes no clients, as Apache ZooKeeper does with
-// leaderServes=no. It has an Err, and nothing is wrong with it.
+// OnlyLeads reports whether a server in a [Picture] is a leader that accepts no clients (leaderServes=no).
+// Such a server is healthy even though Err is set.
 func (s *Server) OnlyLeads() bool { return errors.Is(s.Err, errOnlyLeads) }
 
 // Word sends a four-letter word to the server, with the TLS settings that the Monitor has used for it.
@@ -86,20 +87,20 @@ func (s *Server) ids() []int64 {
 	return []int64{s.ID}
 }
 
-// epoch returns the number of the leader that has proposed the server's last transaction; 0 is unknown.
+// epoch returns the epoch of the server's last zxid, or 0 if it is unknown.
 func (s *Server) epoch() int64 { return s.Zxid >> 32 }
 
 // Unseen is data that a server did not provide.
 type Unseen struct {
-	What string // the word or address that was asked
+	What string // the four-letter word, endpoint or znode that was queried
 	Why  string
 }
 
-// Metrics are the figures of a server by the names of the AdminServer and of Prometheus, which are those of
-// the word mntr without "zk_" in front.
+// Metrics maps metric names to values. The names are those of the AdminServer and Prometheus, which match
+// mntr without the "zk_" prefix.
 type Metrics map[string]float64
 
-// The figures that every command shows. The first six come with srvr, which is always allowed.
+// Names of commonly used metrics. The first six are available from srvr, which servers always allow.
 const (
 	Received    = "packets_received" // requests since the start, with pings
 	Connections = "num_alive_connections"
@@ -116,8 +117,8 @@ const (
 	SyncedFollowers = "synced_followers" // only the leader reports it
 )
 
-// Rate returns by how much a counter has grown per second since an earlier sample of the same server. It is
-// not known if one of them lacks the counter, or if the server has started anew.
+// Rate returns a counter's increase per second since an earlier sample of the same server. known is false if
+// either sample lacks the counter, or if the counter decreased, as after a restart.
 func (s *Server) Rate(earlier *Server, counter string) (perSecond float64, known bool) {
 	now, ok := s.Metrics[counter]
 	before, was := earlier.Metrics[counter]
@@ -128,8 +129,8 @@ func (s *Server) Rate(earlier *Server, counter string) (perSecond float64, known
 	return (now - before) / span, true
 }
 
-// Latency returns how long requests took, on average, since an earlier sample of the same server. It is not
-// known without mntr, and if there were none.
+// Latency returns the average request latency since an earlier sample of the same server. known is false if
+// the mntr metrics are unavailable or there were no requests.
 func (s *Server) Latency(earlier *Server) (average time.Duration, known bool) {
 	total, count := 0.0, 0.0
 	for _, kind := range []string{"readlatency", "updatelatency"} {

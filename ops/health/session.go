@@ -10,14 +10,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// The ways in which a server that answers has no quorum.
+// Errors for a server that responds but has no quorum.
 var (
 	errReadOnly = errtext.New(ops.ErrNoQuorum, "it is read-only: it has lost the quorum and serves reads alone")
 	errNoCommit = errtext.New(ops.ErrNoQuorum, "it opens sessions, but no quorum commits a write")
 )
 
-// testSession asks the server for a session, or uses the one that it has granted before. It returns why the server
-// does not serve.
+// testSession checks that the server is serving, using the existing session or a new one. It returns the
+// reason if the server is not serving.
 func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
 	if t.conn != nil && (t.broken || !t.conn.Connected()) {
 		t.closeSession()
@@ -50,14 +50,15 @@ func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
 	return nil
 }
 
-// failed reports whether a request got no answer. A refusal by an ACL or a fence is an answer.
+// failed reports whether err means that the server did not process a request. A rejection by an ACL or a
+// fencing check shows that the server works.
 func (t *target) failed(err error) bool {
 	refused := errors.Is(err, ops.ErrNoAuth) || errors.Is(err, ops.ErrFenced)
 	return err != nil && (!refused || t.conn.Err() != nil)
 }
 
-// commitNoop has a quorum commit a transaction that changes nothing. With local sessions, neither a new session nor
-// a sync needs a quorum.
+// commitNoop tests the quorum by committing a transaction that changes nothing. Opening a session and syncing
+// is not enough, because with local sessions neither needs a quorum.
 func (t *target) commitNoop(ctx context.Context) error {
 	err := t.conn.Confirm(ctx, "/")
 	switch {
@@ -84,7 +85,7 @@ func (t *target) dial(ctx context.Context) (*ops.Conn, error) {
 	return ops.Dial(ctx, cfg)
 }
 
-// open opens a session, and reads what seldom changes.
+// open opens a session and caches the server's configuration.
 func (t *target) open(ctx context.Context) error {
 	began := time.Now()
 	conn, err := t.dial(ctx)
@@ -98,7 +99,7 @@ func (t *target) open(ctx context.Context) error {
 	return nil
 }
 
-// identify adds to s what its session tells.
+// identify fills in s's session ID, server ID and the data cached for the session.
 func (t *target) identify(s *Server) {
 	s.Session = t.conn.SessionID()
 	s.ID = s.Members.fullID(s.Session)
@@ -110,10 +111,11 @@ func (t *target) identify(s *Server) {
 	s.Unseen = append(s.Unseen, t.settled.unseen...)
 }
 
-// keeperID is the key of conf with the id of a ClickHouse Keeper. Its session ids lack it.
+// clickHouseIDKey is the conf key for the server ID of ClickHouse Keeper, whose session IDs do not contain
+// it.
 const keeperID = "server_id"
 
-// closeSession ends the session.
+// closeSession closes the target's session, if any.
 func (t *target) closeSession() {
 	if t.conn != nil {
 		_ = t.conn.Close() // the session expires anyway
@@ -121,13 +123,13 @@ func (t *target) closeSession() {
 	}
 }
 
-// serverReason returns what an error of ops says of a server, without what was tried and where.
+// serverReason strips the operation and address from an ops error, leaving only the cause.
 func serverReason(err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err
 	}
 	if all, ok := err.(interface{ Unwrap() []error }); ok && errors.Is(err, ops.ErrNoServer) {
-		return all.Unwrap()[1] // "no server can be reached: " is in front
+		return all.Unwrap()[1] // drop the ErrNoServer prefix
 	}
 	return err
 }

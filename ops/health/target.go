@@ -13,27 +13,27 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// target is one server that a Monitor asks, with what is kept from one sample to the next.
+// target is one address that a Monitor queries, with the state kept between samples.
 type target struct {
 	cfg        *Config
 	address    string
 	origin     origin
 	tls        *ops.TLS
 	conn       *ops.Conn // nil without a session
-	broken     bool      // conn has failed. Closing it can take a second, which the sample does not have
+	broken     bool      // conn failed; the next sample closes it, since closing can take a second
 	settled    sessionData
 	pending    *pendingRequest // nil if the server has answered
-	timeoutErr error           // why, if it has not answered in time
+	timeoutErr error           // set while the server is considered unresponsive
 }
 
 // sessionData is the data that is read once per session, because it seldom changes.
 type sessionData struct {
 	opened  time.Duration
-	conf    map[string]string // costs the server a walk over its files
+	conf    map[string]string // expensive to fetch, since the server walks its data files
 	members *Members          // from conf
 	unseen  []Unseen
 
-	probed time.Time // when other sessions were opened to find behind
+	probed time.Time // when findBackends last updated behind
 	behind []int64
 }
 
@@ -81,19 +81,21 @@ func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 		t.identify(&a.Server)
 		t.detectBalancer(ctx, &a.Server, r)
 	} else if len(a.Metrics) == 0 {
-		a.Unseen = nil // nothing was seen, and Err says why
+		a.Unseen = nil // Err already explains the missing data
 	}
 	slices.SortFunc(a.Unseen, func(x, y Unseen) int { return strings.Compare(x.What, y.What) })
 	return a.Server
 }
 
-// timedOut does not depend on the timer of ctx, which may fire after another one for the same time.
+// timedOut reports whether ctx's deadline has passed. It reads the clock instead of ctx.Err, because another
+// timer with the same deadline may fire first.
 func timedOut(ctx context.Context) bool {
 	deadline, ok := ctx.Deadline()
 	return ok && !time.Now().Before(deadline)
 }
 
-// followerStalled is the error of a follower that answers srvr by itself, but nothing that needs its leader.
+// followerStalled is the error for a follower that answers srvr, but times out on requests that need the
+// leader.
 type followerStalled struct{ cause error }
 
 func (followerStalled) Error() string {
@@ -102,7 +104,8 @@ func (followerStalled) Error() string {
 
 func (e followerStalled) Unwrap() error { return e.cause }
 
-// appendUnseen adds something that could not be seen, and why. A server without a quorum says so in its Err.
+// appendUnseen appends an entry for a failed query. It skips nil errors and ErrNoQuorum, which Server.Err
+// already reports.
 func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	if err == nil || errors.Is(err, ops.ErrNoQuorum) {
 		return all
@@ -110,7 +113,7 @@ func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	return append(all, Unseen{what, err.Error()})
 }
 
-// read parses an answer, even if an error has cut it short.
+// read parses a reply, even if err has truncated it.
 func (a *answers) read(text string, err error, read func(*Server, string) error) error {
 	if text == "" && err != nil {
 		return err
@@ -168,11 +171,11 @@ func (t *target) readMetrics(ctx context.Context, a *answers) {
 	}
 }
 
-// readConf reads conf into t.settled.
+// readConf fetches the server's configuration into t.cached.
 func (t *target) readConf(ctx context.Context) error {
 	text, err := t.fourLetterWord(ctx, "conf")
 	if err == nil {
-		if strings.Contains(text, "\nversion=") { // the last line: the list is whole
+		if strings.Contains(text, "\nversion=") { // version is the last line, so the member list is complete
 			t.settled.members = ParseMembers(text)
 		}
 		t.settled.conf, err = parseConf(text)

@@ -14,18 +14,18 @@ import (
 // Level is the severity of a problem. Of the first three, higher is worse.
 type Level int
 
-// The levels. They are the exit codes of a plugin of Nagios.
+// The levels. Their values are the exit codes of a Nagios plugin.
 const (
 	Healthy  Level = iota
-	Degraded       // the ensemble serves, and something is wrong with it
+	Degraded       // the ensemble is serving, but has a problem
 	Down           // clients cannot rely on it
-	Unknown        // no problem was seen, but too little to call it healthy
+	Unknown        // no problem was found, but there is too little data to be sure
 )
 
-// String returns the level as people read it.
+// String returns the level's name in lower case.
 func (l Level) String() string { return [...]string{"healthy", "degraded", "down", "unknown"}[l] }
 
-// Trouble is one thing that is wrong.
+// Trouble is a problem that contributes to a [Verdict].
 type Trouble struct {
 	Level  Level
 	Server string // its address, or "" for the whole ensemble
@@ -34,13 +34,14 @@ type Trouble struct {
 
 // Verdict is the state of an ensemble.
 type Verdict struct {
-	Level    Level     // that of the worst trouble
+	Level    Level     // level of the worst problem
 	Troubles []Trouble // the worst first
-	Alone    bool      // it is about the named servers only: [Config.Alone]
+	Alone    bool      // covers only the configured servers; see [Config.Alone]
 }
 
-// Judge judges a sample. Two leaders appear briefly at each change of leader, and longer if the old one is cut
-// off. They are a problem only if both could commit, and the earlier sample shows the same. earlier may be nil.
+// Judge returns the verdict for a sample. Two leaders are visible briefly during a leader change, and for
+// longer if the old leader is partitioned away. They count as a problem only if both could commit and the
+// earlier sample shows the same leaders. earlier may be nil.
 func Judge(s, earlier *Sample) Verdict {
 	p := s.Picture()
 	all := p.monitorFailures()
@@ -56,7 +57,8 @@ func Judge(s, earlier *Sample) Verdict {
 	return Verdict{Level: all[0].Level, Troubles: all}
 }
 
-// monitorFailures returns the failures of a Monitor that could not look at any server, because of its own settings.
+// monitorFailures returns problems of level Unknown if no server could be checked because of the Monitor's
+// own settings or DNS failures. Otherwise it returns nil.
 func (p *Picture) monitorFailures() []Trouble {
 	misnamed := func(x Server) bool {
 		dns, ok := errors.AsType[*net.DNSError](x.Err)
@@ -90,7 +92,8 @@ func (p *Picture) outageTroubles() []Trouble {
 	return []Trouble{{Down, "", "no server serves"}}
 }
 
-// frozenLeader returns the address of the only server that says nothing, if followers wait for their leader.
+// frozenLeader returns the address of the presumably hung leader: the only unresponsive server while
+// followers are waiting for their leader. Otherwise it returns "".
 func (p *Picture) frozenLeader() string {
 	var silent []string
 	waiting := false
@@ -110,7 +113,7 @@ func (p *Picture) frozenLeader() string {
 	return silent[0]
 }
 
-// splitTroubles returns the signs that the servers are not one ensemble.
+// splitTroubles returns the evidence of split brain, or of servers from different ensembles.
 func (p *Picture) splitTroubles(earlier *Sample) []Trouble {
 	var all []Trouble
 	add := func(format string, args ...any) { all = append(all, Trouble{Down, "", fmt.Sprintf(format, args...)}) }
@@ -166,7 +169,7 @@ func (p *Picture) serverTroubles() []Trouble {
 	return all
 }
 
-// outOfSyncTroubles returns a trouble if a voter is certain to be out of sync.
+// outOfSyncTroubles reports a problem if a voter is known to be out of sync.
 func (p *Picture) outOfSyncTroubles() []Trouble {
 	if p.Census == nil || p.Assumed {
 		return nil
@@ -186,7 +189,7 @@ func (p *Picture) outOfSyncTroubles() []Trouble {
 	return []Trouble{{Degraded, "", text}}
 }
 
-// unknownSyncTroubles returns a trouble unless all voters are certain to be in sync.
+// unknownSyncTroubles reports a problem unless all voters are known to be in sync.
 func (p *Picture) unknownSyncTroubles() []Trouble {
 	if p.Census == nil {
 		return []Trouble{{Unknown, "", "the servers that were asked serve, but there may be others"}}
@@ -202,7 +205,7 @@ func (p *Picture) unknownSyncTroubles() []Trouble {
 // each server once.
 func (s *Sample) Leaders() []string { return s.Picture().leaders() }
 
-// serving returns the servers that open sessions.
+// serving returns the servers that accept sessions.
 func (s *Sample) serving() []Server {
 	return slices.DeleteFunc(slices.Clone(s.Servers), func(x Server) bool { return x.Err != nil })
 }

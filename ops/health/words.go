@@ -9,21 +9,21 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/serverline"
 )
 
-// Errors for replies that carry no data.
+// Errors for unusable replies.
 var (
 	errCutShort = errors.New("the answer is cut short")
 	errForeign  = errors.New("the answer is not ZooKeeper's")
 )
 
-// wholeLines returns the lines of an answer that came whole. The last one may have been cut off.
+// wholeLines removes an unterminated last line, which may be truncated.
 func wholeLines(text string) string { return text[:strings.LastIndexByte(text, '\n')+1] }
 
-// srvrNames are the figures of srvr by the names that they have elsewhere.
+// srvrNames maps the labels in a srvr reply to metric names.
 var srvrNames = map[string]string{
 	"Received": Received, "Sent": "packets_sent", "Connections": Connections, "Outstanding": Outstanding, "Node count": Znodes,
 }
 
-// keeperPrefix starts the version of a ClickHouse Keeper.
+// clickHousePrefix marks Server.Version as a ClickHouse Keeper version.
 const keeperPrefix = "Keeper "
 
 // readSrvr reads the answer to srvr into s.
@@ -53,11 +53,11 @@ func readSrvr(s *Server, text string) error {
 	return nil
 }
 
-// release returns the release of a version such as "3.9.5-e454e8c7, built on …". That of an embedded server
-// names zooctl, too, and is left whole.
+// shortVersion extracts "3.9.5" from a version such as "3.9.5-e454e8c7, built on …". An embedded server's
+// version keeps its suffix, which identifies zooctl.
 func release(version string) string {
 	version, _, _ = strings.Cut(version, ",")
-	if number, ok := strings.CutPrefix(version, "v"); ok { // only Keeper writes the letter
+	if number, ok := strings.CutPrefix(version, "v"); ok { // only ClickHouse Keeper uses a "v" prefix
 		version = keeperPrefix + number
 	}
 	if number, _, ok := strings.Cut(version, "-"); ok && !strings.Contains(version, "zooctl") {
@@ -86,7 +86,7 @@ func readMntr(s *Server, text string) error {
 	return nil
 }
 
-// parseConf reads the answer to conf, up to the members of the ensemble.
+// parseConf parses the settings in a conf reply, ignoring the membership section.
 func parseConf(text string) (map[string]string, error) {
 	text, _, ensemble := strings.Cut(text, "membership:")
 	conf := make(map[string]string)

@@ -10,16 +10,16 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// alarm wakes a worker at the planned time of a request. Go's own timers are up to a millisecond late in a
-// program that waits for sockets: requests that are planned one after the other would go out together, and wait
-// for each other at the servers.
+// alarm wakes a worker at a request's scheduled time, using a timerfd. Go's timers can be a millisecond late
+// while the program waits on sockets. Evenly spaced requests would then be sent in bursts and queue at the
+// servers.
 type alarm struct {
-	clock *os.File // nil without one
-	fd    int      // the clock's: asking the file for it would make reads block
+	clock *os.File // nil if timerfd is unavailable
+	fd    int      // kept separately, because File.Fd would switch the file to blocking mode
 	stop  func() bool
 }
 
-// newAlarm returns an alarm that ends with ctx.
+// newAlarm returns an alarm whose waits are interrupted when ctx is done.
 func newAlarm(ctx context.Context) *alarm {
 	fd, err := unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_NONBLOCK|unix.TFD_CLOEXEC)
 	if err != nil {
@@ -29,7 +29,7 @@ func newAlarm(ctx context.Context) *alarm {
 	return &alarm{clock, fd, context.AfterFunc(ctx, func() { _ = clock.SetReadDeadline(time.Now()) })}
 }
 
-// wait returns false if the context has ended.
+// wait sleeps for d. It returns false if ctx is done first.
 func (a *alarm) wait(ctx context.Context, d time.Duration) bool {
 	if a.clock == nil || unix.TimerfdSettime(a.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil) != nil {
 		return await.Pause(ctx, d)
@@ -41,6 +41,6 @@ func (a *alarm) wait(ctx context.Context, d time.Duration) bool {
 func (a *alarm) close() {
 	if a.clock != nil {
 		a.stop()
-		_ = a.clock.Close() // nothing is lost
+		_ = a.clock.Close() // a timer has no data to lose
 	}
 }

@@ -16,14 +16,15 @@ import (
 // fixture holds the znodes and sessions of a run.
 type fixture struct {
 	owner  *ops.Conn   // makes and deletes dir
-	conns  []*ops.Conn // own the znodes in it
+	conns  []*ops.Conn // send the requests, and own the ephemeral znodes under dir
 	dir    string
 	znodes []string
 	values [][]byte
-	znode  ops.CreateOptions // with its ACL, so that no measured create has to read one
+	znode  ops.CreateOptions // includes the ACL, so that timed creates need not look it up
 }
 
-// newFixture opens the sessions and creates the znodes. The caller removes the fixture also if it fails.
+// newFixture opens the sessions and creates the znodes. The caller must call remove even if it returns an
+// error.
 func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fixture, error) {
 	f := &fixture{dir: ops.Join(parent, "zooctl-bench-"+crypto.Text()[:10])}
 	for _, size := range plan.Sizes {
@@ -60,7 +61,8 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	return f, f.fill(ctx)
 }
 
-// fill creates the znodes, each connection its part, and waits until every connection sees all.
+// fill creates the znodes, divided among the connections, and then syncs so that every connection sees all of
+// them.
 func (f *fixture) fill(ctx context.Context) error {
 	err := f.each(func(i int, conn *ops.Conn) error {
 		return f.create(ctx, conn, i*len(f.znodes)/len(f.conns), (i+1)*len(f.znodes)/len(f.conns))
@@ -101,17 +103,18 @@ func (f *fixture) randomPath(r *rand.Rand) string { return f.znodes[r.IntN(len(f
 // value returns one of the values.
 func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
 
-// removeTime limits the removal. The servers delete what is left: the ephemeral znodes when their sessions
-// expire, and the container some time after that.
+// cleanupTimeout limits fixture.remove. The servers delete any leftovers: ephemeral znodes when their
+// sessions expire, and then the container.
 const removeTime = 15 * time.Second
 
-// remove ends the sessions, and their ephemeral znodes with them. It works after the end of ctx, too.
+// remove closes the sessions, which deletes their ephemeral znodes, and then deletes dir. It runs even if ctx
+// is cancelled.
 func (f *fixture) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeTime)
 	defer cancel()
-	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // what fails is left to the servers
+	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // on failure, the session expires instead
 	if f.owner != nil {
-		// A busy server ends the sessions later than Close waits.
+		// Retry, because a busy server may finish closing the sessions after Close has returned.
 		notEmpty := func(err error) bool { return errors.Is(err, ops.ErrNotEmpty) }
 		_ = ops.Retry(ctx, notEmpty, func() error { return f.owner.Delete(ctx, f.dir, ops.Any) })
 		_ = f.owner.Close()

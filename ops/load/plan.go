@@ -1,7 +1,8 @@
-// Package load puts load on an ensemble and measures how long the requests take.
+// Package load benchmarks an ensemble. [Run] sends the requests described by a [Plan] and returns the
+// throughput and latency as a [Result].
 //
-// All znodes that it makes are ephemeral, below one container, so that the servers delete them even if
-// the program is killed.
+// The test znodes are ephemeral children of one container znode, so the servers delete them even if the
+// program is killed.
 package load
 
 import (
@@ -16,8 +17,8 @@ import (
 // Op is a kind of request.
 type Op string
 
-// The kinds of requests. A mix names the first five: a worker that is to create a znode deletes, the
-// next time, the one that it has created, so that their number stays the same.
+// The request types. A [Mix] cannot contain Delete. Instead, each worker alternates between creating a znode
+// and deleting it, which keeps the number of znodes stable.
 const (
 	Get    Op = "get"
 	Set    Op = "set"
@@ -30,13 +31,13 @@ const (
 // Ops lists all kinds, in the order of results.
 var Ops = []Op{Get, Set, Exists, List, Create, Delete}
 
-// Share is how often a kind of request comes, compared with the others.
+// Share is the relative frequency of one request type.
 type Share struct {
 	Op     Op
 	Weight int
 }
 
-// Mix says which requests a load consists of.
+// Mix is a weighted list of request types.
 type Mix []Share
 
 // ParseMix reads a mix such as "get=90,set=10".
@@ -69,7 +70,7 @@ func ParseMix(s string) (Mix, error) {
 
 const maxWeight = 1_000_000
 
-// String writes m as [ParseMix] reads it.
+// String formats m in the syntax of [ParseMix].
 func (m Mix) String() string {
 	parts := make([]string, len(m))
 	for i, s := range m {
@@ -78,23 +79,23 @@ func (m Mix) String() string {
 	return strings.Join(parts, ",")
 }
 
-// MarshalText writes m.
+// MarshalText formats m as [Mix.String] does.
 func (m Mix) MarshalText() ([]byte, error) { return []byte(m.String()), nil }
 
-// UnmarshalText reads m.
+// UnmarshalText parses text with [ParseMix].
 func (m *Mix) UnmarshalText(text []byte) (err error) {
 	*m, err = ParseMix(string(text))
 	return err
 }
 
-// Plan is the load of one run.
+// Plan describes the workload of a run.
 type Plan struct {
 	Mix         Mix           `json:"mix"`
-	Sizes       []int         `json:"sizes"`       // bytes of the values, each as often as the others
+	Sizes       []int         `json:"sizes"`       // value sizes in bytes, used equally often
 	Znodes      int           `json:"znodes"`      // the number of targets for get, set and exists
 	Connections int           `json:"connections"` // sessions
-	InFlight    int           `json:"inFlight"`    // requests of a connection at the same time
-	Rate        float64       `json:"rate"`        // planned requests per second; 0 is as many as the servers answer
+	InFlight    int           `json:"inFlight"`    // concurrent requests per connection
+	Rate        float64       `json:"rate"`        // target requests per second; 0 is unlimited
 	Duration    time.Duration `json:"duration"`    // nanoseconds
 }
 
@@ -104,12 +105,12 @@ var ErrPlan = errors.New("invalid load plan")
 // The servers close a session in one transaction that names all of its ephemeral znodes, and no
 // transaction may be longer than jute.maxbuffer, usually 1 MB.
 const (
-	maxOwned = 5000      // znodes of a connection
+	maxOwned = 5000      // ephemeral znodes per connection
 	maxData  = 256 << 20 // bytes of all values: the servers keep them in memory
 	maxRate  = 1_000_000
 )
 
-// Check refuses a plan that cannot be run.
+// Check returns an error that wraps [ErrPlan] if the plan is invalid.
 func (p *Plan) Check() error {
 	sum := 0
 	for _, size := range p.Sizes {
@@ -131,7 +132,7 @@ func (p *Plan) Check() error {
 	return nil
 }
 
-// Like reports whether two runs can be compared: they differ in their duration at most.
+// Like reports whether p and q are equal except for Duration, so that their results are comparable.
 func (p *Plan) Like(q *Plan) bool {
 	return p.Mix.String() == q.Mix.String() && slices.Equal(p.Sizes, q.Sizes) && p.Znodes == q.Znodes &&
 		p.Connections == q.Connections && p.InFlight == q.InFlight && p.Rate == q.Rate

@@ -21,7 +21,7 @@ type opStats struct {
 	answered     int64
 	failed       int64
 	unsent       int64
-	firstFailure string // the first failure
+	firstFailure string // error message of the first failed request
 }
 
 const (
@@ -44,10 +44,11 @@ func (r *record) recordRequest(op Op, took time.Duration, count func(*opStats)) 
 		r.kinds[op] = k
 	}
 	count(k)
-	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds()) // it fails for longer ones only
+	_ = k.latencies.RecordValue(min(max(took, 0), maxLatency).Microseconds()) // cannot fail, since the value is clamped to the range
 }
 
-// answered notes a request that was sent. A failure counts with its time, too: a client has waited.
+// answered records a completed request. The latency of a failed request counts too, because the client had to
+// wait for it.
 func (r *record) answered(op Op, took time.Duration, err error) {
 	r.recordRequest(op, took, func(k *opStats) {
 		if err == nil {
@@ -61,20 +62,20 @@ func (r *record) answered(op Op, took time.Duration, err error) {
 	})
 }
 
-// unsent notes a planned request that was never sent because the servers were too slow. It has waited
-// at least that long.
+// unsent records a scheduled request that was never sent because the servers were too slow. waited is a lower
+// bound on its latency.
 func (r *record) unsent(op Op, waited time.Duration) {
 	r.recordRequest(op, waited, func(k *opStats) { k.unsent++ })
 }
 
-// Result is what a run has measured.
+// Result holds the measurements of a run.
 type Result struct {
 	Plan     Plan       `json:"plan"`
 	Seconds  float64    `json:"seconds"`
-	Requests []Requests `json:"requests"` // by kind; the last one has all
+	Requests []Requests `json:"requests"` // one entry per request type, followed by the total
 }
 
-// All is the kind of the last Requests of a Result.
+// All is the Op of the total, the last entry in Result.Requests.
 const All Op = "all"
 
 // Requests is the result for one kind of request. Latencies are in milliseconds.

@@ -13,8 +13,8 @@ import (
 // Dial opens a session.
 type Dial func(ctx context.Context) (*ops.Conn, error)
 
-// Run puts the load of a plan on an ensemble, below the znode at parent. If ctx ends it, the result has
-// what was measured until then. Before it returns it removes what it has made.
+// Run executes a plan, using temporary znodes under parent that it removes before returning. If ctx is
+// cancelled during the measurement, it returns the partial result together with the cause.
 func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, error) {
 	if err := plan.Check(); err != nil {
 		return nil, err
@@ -22,7 +22,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	f, err := newFixture(ctx, dial, parent, &plan)
 	defer f.remove(ctx)
 	if ctx.Err() != nil {
-		return nil, context.Cause(ctx) // what became of a write does not matter: all is removed
+		return nil, context.Cause(ctx) // an interrupted write does not matter, since everything is removed
 	}
 	if err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	return r.measure(ctx)
 }
 
-// run is the part of a Run that is measured.
+// run holds the state of the measurement phase.
 type run struct {
 	plan    *Plan
 	fixture *fixture
@@ -65,10 +65,12 @@ func (r *run) measure(ctx context.Context) (*Result, error) {
 	return result, nil
 }
 
-// next returns the time from which the latency of the next request counts. Without a rate that is now.
-// With one, each request has a planned time. It waits for that time, and counts from it if the worker
-// is late because an earlier request took long: clients that do not wait for each other would have had
-// to wait that long. If all requests have been planned, ok is false.
+// next waits until the next request is due, and returns the start time for its latency. ok is false when
+// there are no more requests.
+//
+// Without a target rate, the start time is now. With a rate, a worker that is behind schedule measures from
+// the scheduled time. This avoids coordinated omission: an independent client would have been waiting since
+// then.
 func (r *run) next(ctx context.Context, a *alarm) (from time.Time, ok bool) {
 	now := time.Now()
 	if r.plan.Rate == 0 {
@@ -83,7 +85,7 @@ func (r *run) next(ctx context.Context, a *alarm) (from time.Time, ok bool) {
 		if !a.wait(ctx, wait) {
 			return now, false
 		}
-		return time.Now(), true // the timer is late, not the servers
+		return time.Now(), true // do not count timer delay as server latency
 	}
 	return planned, true
 }

@@ -15,9 +15,9 @@ type worker struct {
 	random *rand.Rand
 	total  int // the sum of the weights
 
-	name  string // the name of the znodes that the worker creates
+	name  string // name prefix of the znodes that the worker creates
 	count int
-	made  string // the one that exists, or ""
+	made  string // znode created and not yet deleted, or ""
 }
 
 func newWorker(r *run, conn *ops.Conn, number int) *worker {
@@ -59,7 +59,7 @@ func (w *worker) send(ctx context.Context, op Op) error {
 		return err
 	case Delete:
 		path := w.made
-		w.made = "" // also if it fails: the end of the session deletes it
+		w.made = "" // even on failure, since closing the session deletes the znode
 		return w.conn.Delete(ctx, path, ops.Any)
 	}
 	w.count++

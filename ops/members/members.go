@@ -1,5 +1,5 @@
-// Package members adds servers to a running ensemble and removes them, with the checks that
-// [ops.Conn.Reconfig] leaves to its caller.
+// Package members adds servers to a running ensemble and removes them. Build a [Change] and call
+// [Change.Apply], which performs the safety checks that [ops.Conn.Reconfig] leaves to its caller.
 package members
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/quorum"
 )
 
-// The reasons for which [Change.Apply] refuses a change.
+// Errors with which [Change.Apply] rejects a change.
 var (
 	ErrStandalone = errors.New("a standalone server has no members")
 	ErrNoMember   = errors.New("no such server")
@@ -30,7 +30,7 @@ var errWeighted = errtext.New(ops.ErrBadArguments,
 type Change struct {
 	// Monitor finds out which servers are serving. If it is nil, the majority is not checked.
 	Monitor *health.Monitor
-	// Redial, if set, opens another session if the first one ends during the change.
+	// Redial, if set, opens a new session if the first one is lost during the change.
 	Redial func(context.Context) (*ops.Conn, error)
 	// OnMessage, if set, gets warnings for the user.
 	OnMessage func(line string)
@@ -39,7 +39,7 @@ type Change struct {
 	joining  []health.Member
 	leaving  []int64
 	replaces bool   // lines are the whole configuration
-	version  *int64 // that the configuration must have
+	version  *int64 // required configuration version, or nil
 }
 
 // Add adds a server such as "server.4=zk4:2888:3888;2181", or replaces the member with its id.
@@ -58,8 +58,8 @@ func (c *Change) Add(line string) error {
 // Remove removes the member with an id.
 func (c *Change) Remove(id int64) { c.leaving = append(c.leaving, id) }
 
-// Replace makes lines the whole configuration, in place of earlier additions and removals. With groups and weights
-// among them, only the servers check that a quorum remains.
+// Replace sets the complete new configuration, discarding earlier calls to Add and Remove. If lines include
+// groups and weights, Apply leaves the quorum check to the servers.
 func (c *Change) Replace(lines []string) error {
 	m := health.ParseMembers(strings.Join(lines, "\n"))
 	for _, line := range lines {
@@ -75,7 +75,7 @@ func (c *Change) Replace(lines []string) error {
 	return nil
 }
 
-// RequireVersion makes Apply fail with [ops.ErrBadVersion] unless the configuration has a version.
+// RequireVersion makes Apply fail with [ops.ErrBadVersion] unless the configuration has the given version.
 func (c *Change) RequireVersion(version int64) { c.version = &version }
 
 // Apply checks the change, makes it and returns the new members. conn must have no chroot. If another
@@ -109,7 +109,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		picture := c.Monitor.Sample(ctx, health.Detail{}).Picture()
 		if err := c.checkMajority(now, picture); err != nil {
 			if errors.Is(probe(ctx, conn), ops.ErrReconfigDisabled) {
-				c.warn("%v", ops.ErrReconfigDisabled) // to start servers is not enough
+				c.warn("%v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
 			}
 			return nil, err
 		}
@@ -120,7 +120,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 	} else {
 		text, err = conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), now.Version)
 	}
-	if errors.Is(err, ops.ErrOutcomeUnknown) { // as when the leader itself leaves
+	if errors.Is(err, ops.ErrOutcomeUnknown) { // happens, for example, when the leader is removed
 		now, err = c.outcome(ctx, conn, err)
 	} else {
 		now = health.ParseMembers(text)

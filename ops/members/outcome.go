@@ -17,8 +17,8 @@ import (
 // outcomeTimeout bounds the wait for a change that is under way when the connection is lost.
 const outcomeTimeout = time.Minute
 
-// outcome finds out whether the change was made, and returns the members if so. If it cannot find
-// out, it returns the error unknown.
+// outcome determines whether the change was applied after its reply was lost, and returns the new members if
+// so. If it cannot find out, it returns its argument unknown.
 func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
@@ -33,7 +33,7 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*h
 			return nil, unknown
 		}
 		now, ended = c.readWhenIdle(ctx, next, warnOfWait)
-		_ = next.Close() // it holds nothing
+		_ = next.Close() // the session owns no znodes, so a close error is harmless
 	}
 	if !c.isMade(now) {
 		return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
@@ -46,7 +46,7 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*h
 func (c *Change) readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()) (now *health.Members, sessionEnded bool) {
 	for conn.Err() == nil {
 		err := probe(ctx, conn)
-		if errors.Is(err, ops.ErrReconfigDisabled) || errors.Is(err, ops.ErrNoAuth) { // no wait changes that answer
+		if errors.Is(err, ops.ErrReconfigDisabled) || errors.Is(err, ops.ErrNoAuth) { // retrying would not help
 			break
 		}
 		if errors.Is(err, ops.ErrBadVersion) {
@@ -63,8 +63,8 @@ func (c *Change) readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()
 	return nil, conn.Err() != nil
 }
 
-// probe asks for a change of a version that no configuration has. The refusal says whether the servers allow
-// changes, and whether one is under way.
+// probe sends a reconfig request with an impossible version, which always fails. The error shows whether
+// reconfiguration is allowed, and whether another change is in progress.
 func probe(ctx context.Context, conn *ops.Conn) error {
 	_, err := conn.Reconfig(ctx, "", "0", math.MaxInt64)
 	return err

@@ -7,20 +7,20 @@ import (
 	"time"
 )
 
-// Client has the settings of a client. Each method refuses the settings that it cannot honour.
+// Client holds the settings of a Java client. Its methods return an error for unsupported settings.
 type Client struct {
-	// Warnings name the settings that have no effect, in Java either, or that are not about security.
-	// The methods add to them.
+	// Warnings describes ignored settings, which either have no effect in Java or are unrelated to security.
+	// The methods append to it.
 	Warnings []string
 
 	loader *Loader
 	byName map[string]Setting
 }
 
-// Client returns the settings that concern a client. It refuses unknown keys about TLS and SASL.
+// Client returns the client settings. It rejects unknown TLS and SASL keys.
 func (l *Loader) Client() (*Client, error) {
 	c := &Client{loader: l, byName: make(map[string]Setting)}
-	warned := make(map[string]bool) // a file of a Kafka broker has many keys for its own listeners
+	warned := make(map[string]bool) // warn once per file: a Kafka broker has many such keys for its own listeners
 	for _, s := range l.Settings {
 		key, ours := cutPrefix(s.Key)
 		lower := strings.ToLower(key)
@@ -43,20 +43,21 @@ func (l *Loader) Client() (*Client, error) {
 	return c, c.checkSecurityProperties()
 }
 
-// hidesSwitch reports whether the key that turns TLS on stands behind something else, such as -D or a quote.
+// isMalformedTLSKey reports whether s contains the key that enables TLS behind stray text, such as -D or a
+// quote.
 func hidesSwitch(s Setting) bool {
 	lower := strings.ToLower(s.Key)
 	return strings.Contains(lower, prefix+"client.secure") || strings.Contains(lower, prefix+"ssl.client.enable")
 }
 
-// checkSecurityProperties refuses a file of Java's security properties that changes TLS or logins. Most such
-// files only set how long names are cached.
+// checkSecurityProperties rejects a java.security.properties file that affects TLS or logins. Other such
+// files are accepted, since most only configure DNS caching.
 func (c *Client) checkSecurityProperties() error {
 	s := c.byName["java.security.properties"]
 	if s.Value == "" {
 		return nil
 	}
-	file, err := JAASFile(s.Value) // it has the same form
+	file, err := JAASFile(s.Value) // same syntax as the location of a JAAS file
 	if err != nil {
 		return s.errorf("%v", err)
 	}
@@ -90,8 +91,8 @@ func (c *Client) firstSet(names ...string) Setting {
 	return Setting{}
 }
 
-// boolean returns a setting that is true or false, or usual if it is not set. Java takes any other word for false,
-// which would turn a protection off.
+// boolean returns a boolean setting, or fallback if it is not set. It rejects values other than true and
+// false. Java treats them as false, so a typo would disable a protection.
 func (c *Client) boolean(name string, usual bool) (bool, error) {
 	s, found := c.byName[name]
 	if !found {
@@ -108,7 +109,7 @@ func (s Setting) boolean() (bool, error) {
 	return on, nil
 }
 
-// Connection has the settings that are about neither TLS nor logins. All but MaxBuffer are Kafka's.
+// Connection holds the settings unrelated to TLS and logins. All except MaxBuffer are specific to Kafka.
 type Connection struct {
 	Servers                        string // HOST:PORT,…[/chroot]
 	SessionTimeout, ConnectTimeout time.Duration

@@ -11,10 +11,10 @@ import (
 type Login struct {
 	User, Password string // for DIGEST-MD5
 
-	UseCache                 bool   // Kerberos with the ticket cache, which goes before the keytab
+	UseCache                 bool   // use the Kerberos ticket cache, in preference to the keytab
 	Cache, Keytab, Principal string // "" if they are not set
 
-	// These settings also hold for a Kerberos login that is not from a JAAS file.
+	// The remaining fields also apply to a Kerberos login that does not come from a JAAS file.
 	Service, ServerRealm string // Service is a name or a whole principal
 	Canonicalize         *bool
 	Krb5Conf             string
@@ -53,7 +53,7 @@ func (c *Client) Login() (Login, error) {
 	return login, inFile(file, err)
 }
 
-// section returns the client's section and its file, or nil.
+// section returns the JAAS file name and the client's section in it. The section is nil if there is none.
 func (c *Client) section() (string, *section, error) {
 	files, err := c.jaasFiles()
 	if err != nil {
@@ -99,10 +99,10 @@ func (c *Client) jaasFiles() ([]jaasFile, error) {
 	return []jaasFile{{file, sections}}, inFile(file, err)
 }
 
-// options are those of a module, by name.
+// options holds a login module's options by name.
 type options map[string]Setting
 
-// module adds what a login module says to login.
+// module applies a JAAS login module's options to login.
 func (c *Client) module(file string, m module, login *Login) error {
 	known := []string{"debug", "serviceName"} // ZooKeeper reads neither
 	var read func(line int, o options, login *Login) error
@@ -112,7 +112,7 @@ func (c *Client) module(file string, m module, login *Login) error {
 		read = c.passwordModule
 	case m.class == "com.sun.security.auth.module.Krb5LoginModule":
 		known = append(known, "useKeyTab", "keyTab", "principal", "useTicketCache", "ticketCache", "isInitiator",
-			// zooctl never prompts, and reads its files again for each login.
+			// The rest can be ignored: zooctl never prompts, and rereads its files for each login.
 			"storeKey", "doNotPrompt", "renewTGT", "renewTicket", "refreshKrb5Config", "client", "storePass", "clearPass", "useFirstPass", "tryFirstPass")
 		read = c.kerberosModule
 	default:
@@ -125,7 +125,7 @@ func (c *Client) module(file string, m module, login *Login) error {
 	o := make(options)
 	for _, p := range expanded {
 		o[p.Key] = Setting{Property: p, File: file}
-		isUser := m.hasPasswords() && strings.HasPrefix(p.Key, userPrefix) // a copy of the server's section
+		isUser := m.hasPasswords() && strings.HasPrefix(p.Key, userPrefix) // tolerate user_NAME options copied from the server's section
 		if !isUser && !slices.Contains(known, p.Key) {
 			return o[p.Key].errorf("not a known option of this module: correct or remove it")
 		}

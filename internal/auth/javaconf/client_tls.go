@@ -8,18 +8,18 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/keystore"
 )
 
-// TLS says how a client encrypts its connections.
+// TLS holds a client's TLS settings.
 type TLS struct {
 	Key, Trust        Store
 	AnyName           bool   // the host name in a server's certificate is not checked
-	Versions, Ciphers string // lists that package tlsnames accepts; "" is no limit
+	Versions, Ciphers string // lists for ClientTLSVersions and ClientCiphers; "" means unrestricted
 }
 
-// Store names a key store or a trust store. Without a File there is none.
+// Store describes a key store or trust store. File is "" if none is configured.
 type Store struct {
 	File, Type   string
 	Password     string
-	PasswordFile string // it replaces Password
+	PasswordFile string // takes precedence over Password
 }
 
 // Secure reports whether the settings turn TLS on.
@@ -110,7 +110,8 @@ func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, erro
 	return s, nil
 }
 
-// anyName reports whether the check of host names is off. Kafka's key overrules ZooKeeper's, as in Kafka.
+// skipsHostnameCheck reports whether hostname verification is disabled. As in Kafka, Kafka's key overrides
+// ZooKeeper's.
 func (c *Client) anyName() (bool, error) {
 	s, found := c.byName["ssl.endpoint.identification.algorithm"]
 	if !found {

@@ -1,8 +1,8 @@
-// Package javaconf reads the settings of ZooKeeper's Java clients and servers: properties files, JVM flags and
-// JAAS files, in the spellings of ZooKeeper and of Kafka.
+// Package javaconf parses the settings of ZooKeeper's Java clients and servers: properties files, JVM flags
+// and JAAS files. It understands both ZooKeeper's and Kafka's key names.
 //
-// A security setting is honoured or refused, since a missed key would mean a connection without TLS or without
-// an identity. A refusal names the file and the line. No message contains a password.
+// A security setting is either applied or rejected, because ignoring one could result in an unencrypted or
+// unauthenticated connection. Errors include the file and line, but never a password.
 //
-// The package opens no file: the caller passes a function that does.
+// The package does not open files itself; the caller supplies a function that reads them.
 package javaconf

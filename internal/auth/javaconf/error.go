@@ -6,12 +6,12 @@ import (
 	"strconv"
 )
 
-// Error is the reason why a setting or a file is refused.
+// Error describes why a setting or file was rejected.
 type Error struct {
-	File   string // or the variable with the flag
+	File   string // file name, or the environment variable that contains the flag
 	Line   int    // 0 if no line is at fault
 	Reason string
-	Err    error // why a file cannot be read; nil if its content is at fault
+	Err    error // read error; nil if the content is invalid
 }
 
 func (e *Error) Error() string {
@@ -24,14 +24,14 @@ func (e *Error) Error() string {
 	return e.File + ":" + strconv.Itoa(e.Line) + ": " + e.Reason
 }
 
-// Unwrap returns why a file cannot be read, or nil.
+// Unwrap returns the read error, if any.
 func (e *Error) Unwrap() error { return e.Err }
 
 func errorAt(line int, format string, args ...any) error {
 	return &Error{Line: line, Reason: fmt.Sprintf(format, args...)}
 }
 
-// inFile names the file in an error that has only a line.
+// inFile adds the file name to err if it is an [*Error] without one.
 func inFile(file string, err error) error {
 	if bad, ok := errors.AsType[*Error](err); ok && bad.File == "" {
 		bad.File = file

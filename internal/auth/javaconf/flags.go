@@ -5,20 +5,20 @@ import (
 	"unicode"
 )
 
-// The variables with JVM flags for one side.
+// The environment variables that hold JVM flags only for clients or only for servers.
 const (
 	ClientFlags = "CLIENT_JVMFLAGS"
 	ServerFlags = "SERVER_JVMFLAGS"
 )
 
-// flagVariables returns the variables with JVM flags. A later one overrules an earlier one, as on the command
-// lines of Apache's scripts.
+// flagVariables returns the environment variables that hold JVM flags. Later variables override earlier ones,
+// as in Apache's scripts.
 func flagVariables(side string) []string {
 	return []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", side, "JVMFLAGS", "_JAVA_OPTIONS"}
 }
 
-// AddEnvironment adds the -D flags in the variables that the JVM and the scripts of ZooKeeper and Kafka read. side is
-// ClientFlags or ServerFlags.
+// AddEnvironment adds the -D flags from the environment variables read by the JVM and by ZooKeeper's and
+// Kafka's scripts. roleVar is ClientFlags or ServerFlags.
 func (l *Loader) AddEnvironment(side string) error {
 	for _, name := range flagVariables(side) {
 		if err := l.addVariable(name, l.Getenv(name), Setting{File: name}); err != nil {
@@ -28,8 +28,8 @@ func (l *Loader) AddEnvironment(side string) error {
 	return nil
 }
 
-// addVariable adds the flags in a variable. The JVM knows quotes in its own variables; scripts split theirs at
-// every blank.
+// addVariable adds the flags in an environment variable. The JVM honours quotes in its own *_OPTIONS
+// variables. The others are expanded by shell scripts, which split them at all whitespace.
 func (l *Loader) addVariable(name, value string, origin Setting) error {
 	words := strings.Fields(value)
 	if strings.HasSuffix(name, "_OPTIONS") {
@@ -58,7 +58,7 @@ func (l *Loader) addVariable(name, value string, origin Setting) error {
 	return nil
 }
 
-// flagFileOf returns the file with further flags that a flag names.
+// flagFileOf returns FILE if word is @FILE or -XX:VMOptionsFile=FILE.
 func flagFileOf(word string) (file string, named bool) {
 	if file, named = strings.CutPrefix(word, "@"); named {
 		return file, true
@@ -87,7 +87,7 @@ func (l *Loader) addFlagFile(file, text string) error {
 	return nil
 }
 
-// addFlag adds a -D flag. Other flags tune the JVM.
+// addFlag adds a -D flag. Other flags only tune the JVM and are ignored.
 func (l *Loader) addFlag(word string, s Setting) error {
 	text, defines := strings.CutPrefix(word, "-D")
 	if defines && text != "" {
@@ -96,7 +96,8 @@ func (l *Loader) addFlag(word string, s Setting) error {
 		l.Settings = append(l.Settings, s)
 		return nil
 	}
-	// A property behind a quote, a typographic dash or no dash at all would be lost.
+	// Reject a property whose -D is missing, quoted, or typed with a typographic dash. It would otherwise be
+	// ignored silently.
 	key, _, hasValue := strings.Cut(word, "=")
 	key = strings.TrimLeftFunc(key, func(r rune) bool { return !unicode.IsLetter(r) })
 	s.Key = strings.TrimLeft(key, "Dd")
@@ -144,7 +145,7 @@ func quotedWords(text string, isFile bool) ([]string, error) {
 	return words, nil
 }
 
-// isFlags reports whether the first line that is no comment begins with a flag.
+// isFlags reports whether the first non-comment line begins with a flag.
 func isFlags(text string) bool {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)

@@ -39,7 +39,8 @@ func (m module) expand(system map[string]string) ([]Property, error) {
 	return all, nil
 }
 
-// systemProperty returns a property that a flag has set, or that every JVM has.
+// systemProperty looks up a property in system, falling back to the standard properties that every JVM
+// defines.
 func systemProperty(system map[string]string, name string) (string, bool) {
 	if value, found := system[name]; found {
 		return value, true

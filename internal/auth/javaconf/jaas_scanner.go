@@ -17,7 +17,7 @@ type token struct {
 
 func (t token) is(text string) bool { return t.kind == sign && t.text == text }
 
-// jaasScanner splits a JAAS file.
+// jaasScanner tokenizes a JAAS file.
 type jaasScanner struct {
 	text string
 	line int
@@ -78,8 +78,8 @@ func (s *jaasScanner) quoted(quote byte) (token, error) {
 	return token{}, errorAt(s.line, "a quote does not end")
 }
 
-// writeEscape writes the character for the escape that follows a backslash, and returns the text after it.
-// Java knows the escapes of C: letters and octal numbers.
+// writeEscape decodes the escape sequence after a backslash into b, and returns the remaining text. Like
+// Java, it supports C's letter and octal escapes.
 func writeEscape(b *strings.Builder, rest string) string {
 	code, digits := rune(0), 0
 	for digits < min(3, len(rest)) && rest[digits] >= '0' && rest[digits] <= '7' && code < 0o40 {

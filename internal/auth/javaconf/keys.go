@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// prefix begins ZooKeeper's keys, except in zoo.cfg.
+// prefix is the prefix of ZooKeeper's property keys. It is omitted in zoo.cfg.
 const prefix = "zookeeper."
 
 const keyJAAS = "java.security.auth.login.config"
@@ -29,14 +29,15 @@ func clientKeys() []string {
 	}
 }
 
-// needlessKeys change neither the trust nor the identity of a client: they choose Java classes, tune timers, or
-// belong to servers, which share JVMFLAGS with clients. They are in lower case, without the prefix.
+// ignoredKeys returns the keys that are safe to ignore because they affect neither a client's identity nor
+// whom it trusts. They select Java classes, tune timers, or are meant for servers, which share JVMFLAGS with
+// clients. The keys are lower-case and have no prefix.
 func needlessKeys() []string {
 	return []string{
 		"clientcnxnsocket", "ssl.sslprovider", "ssl.handshakedetectiontimeoutmillis", "kinit", "kerberos.minrelogintimems",
 		"max.in.flight.requests", "sync.time.ms", "metadata.migration.enable",
 		"ssl.authprovider", "ssl.clienthostnameverification", "sasl.serverconfig", "client.portunification", "client.certreload",
-		"ssl.allowreversednslookup", // without reverse lookups, the check of host names is stricter
+		"ssl.allowreversednslookup", // zooctl does no reverse lookups here, which only makes verification stricter
 	}
 }
 
@@ -50,8 +51,8 @@ func jvmKeys() []string {
 	}
 }
 
-// Spelling returns ZooKeeper's spelling of a key without the prefix. Kafka writes keys in lower case, and has other
-// names for some. An unknown key stays as it is.
+// CanonicalKey converts an unprefixed key to ZooKeeper's spelling. Kafka writes keys in lower case and
+// renames some. Unknown keys are returned unchanged.
 func Spelling(key string) string {
 	lower := strings.ToLower(key)
 	switch lower {
@@ -104,7 +105,7 @@ func (s Setting) isForClient() bool {
 	return ours || s.clientName() != ""
 }
 
-// cutPrefix removes the prefix in any case.
+// cutPrefix removes "zookeeper." from the start of key, ignoring case.
 func cutPrefix(key string) (rest string, found bool) {
 	if len(key) < len(prefix) || !strings.EqualFold(key[:len(prefix)], prefix) {
 		return key, false

@@ -12,15 +12,15 @@ const MaxFile = 1 << 20
 // Setting is a property with its origin.
 type Setting struct {
 	Property
-	File string // or the variable with the flag
+	File string // file name, or the environment variable that contains the flag
 	Flag bool   // it is a -D flag, which may also be meant for a server or a library
 }
 
-// errorf refuses a setting.
+// errorf returns an error that includes the setting's key, file and line.
 func (s Setting) errorf(format string, args ...any) *Error {
 	key := s.Key
 	if i := strings.Index(key, ".password"); i >= 0 && !strings.HasSuffix(key, ".passwordPath") {
-		key = key[:i] + ".password" // without its separator, the password is part of the key
+		key = key[:i] + ".password" // if the "=" was forgotten, the key contains the password
 	}
 	return &Error{File: s.File, Line: s.Line, Reason: fmt.Sprintf("%.100s: ", key) + fmt.Sprintf(format, args...)}
 }
@@ -32,7 +32,7 @@ type Loader struct {
 	Read func(name string) (string, error)
 
 	Settings []Setting
-	jaas     []jaasFile // given to AddFile; they replace the file that a setting names
+	jaas     []jaasFile // JAAS files passed to AddFile; they override the keyJAAS setting
 }
 
 type jaasFile struct {
@@ -40,7 +40,8 @@ type jaasFile struct {
 	sections []section
 }
 
-// readFile reads a file, with the line ends of Unix. by is the setting that names it, if any.
+// readFile reads a text file and converts its line endings to \n. by is the setting that refers to the file,
+// if any, for error messages.
 func (l *Loader) readFile(file string, by Setting) (string, error) {
 	text, err := l.Read(file)
 	if err != nil {
@@ -80,8 +81,8 @@ func (l *Loader) addProperties(file, text string) error {
 	return err
 }
 
-// AddFile adds a client's file of any kind: properties, JAAS, JVM flags, or a script such as java.env that sets
-// them. The content decides. It refuses a file without a setting for ZooKeeper's client.
+// AddFile adds a client configuration file, detecting its format from the content: properties, JAAS, JVM
+// flags, or a script such as java.env. It rejects a file that contains no ZooKeeper client setting.
 func (l *Loader) AddFile(file string) error {
 	text, err := l.readFile(file, Setting{})
 	if err != nil {

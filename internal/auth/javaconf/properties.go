@@ -11,7 +11,7 @@ import (
 // Property is one key with its value.
 type Property struct {
 	Key, Value string
-	Line       int // of its start, from 1; 0 for a flag
+	Line       int // 1-based line on which the property starts; 0 if it is not from a file
 }
 
 // Properties splits text as java.util.Properties does: comments begin with # or !, a line that ends in an odd
@@ -38,12 +38,12 @@ func Properties(text string) ([]Property, error) {
 	return all, nil
 }
 
-// scanner joins the lines of a file to logical ones.
+// scanner joins continued physical lines into logical lines.
 type scanner struct {
 	rest    string
-	line    int    // of the natural line last read
-	start   int    // of the logical line
-	logical string // without leading blanks
+	line    int    // number of the last physical line read
+	start   int    // line number at which the logical line starts
+	logical string // current logical line, without leading whitespace
 }
 
 const blanks = " \t\f"
@@ -132,7 +132,7 @@ func unescape(s string) (string, error) {
 		return s, nil
 	}
 	var b strings.Builder
-	var units []uint16 // consecutive \u escapes, since two of them may be one character
+	var units []uint16 // consecutive \u escapes, which may form surrogate pairs
 	flush := func() {
 		for _, r := range utf16.Decode(units) {
 			b.WriteRune(r)

@@ -28,14 +28,15 @@ func holdsFlags(name string) bool {
 	return name == ServerFlags || slices.Contains(flagVariables(ClientFlags), name)
 }
 
-// variable is a variable of a script.
+// variable is a shell variable assigned in a script.
 type variable struct {
 	value   string
 	line    int
-	unknown error // why only a shell can tell the value
+	unknown error // set if the value cannot be determined without running a shell
 }
 
-// script reads the assignments of a shell script. It runs nothing: a file of settings must be safe to import.
+// script parses the variable assignments in a shell script. It executes nothing, because importing a settings
+// file must be safe.
 type script struct {
 	text            string
 	line            int
@@ -47,7 +48,7 @@ type script struct {
 // addScript adds the flags that a script gives to clients.
 func (l *Loader) addScript(file, text string) error {
 	s := script{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
-		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this folder
+		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this directory
 	}}
 	for s.text != "" {
 		if err := s.statement(); err != nil {
@@ -93,7 +94,7 @@ func (s *script) statement() error {
 		case word.value == "export":
 			exports = true
 		case exports && isName(word.value):
-		case last != "" && strings.HasPrefix(word.value, "-"): // the files of systemd and Docker need no quotes
+		case last != "" && strings.HasPrefix(word.value, "-"): // systemd and Docker environment files allow unquoted spaces
 			word.value = " " + word.value
 			word.line = line
 			s.variables[last] = s.variables[last].plus(word)
@@ -117,7 +118,7 @@ func (v variable) plus(more variable) variable {
 	return more
 }
 
-// skipBlanks reports whether the statement has another word.
+// skipBlanks skips whitespace and comments, and reports whether the statement has another word.
 func (s *script) skipBlanks() bool {
 	for s.text != "" {
 		switch c := s.text[0]; {
@@ -203,7 +204,8 @@ func (s *script) expansion() variable {
 	return v
 }
 
-// lookUp returns a variable of the script or of the environment. Flags come from the script alone.
+// lookUp returns a variable from the script, falling back to the environment. Variables that hold JVM flags
+// never come from the environment.
 func (s *script) lookUp(name string) variable {
 	if v, found := s.variables[name]; found || holdsFlags(name) {
 		return v
@@ -211,7 +213,7 @@ func (s *script) lookUp(name string) variable {
 	if value := s.getenv(name); value != "" {
 		return variable{value: value}
 	}
-	if name != strings.ToUpper(name) { // it may be the rest of a password with a dollar sign
+	if name != strings.ToUpper(name) { // hide the name: it may be part of a password that contains a dollar sign
 		name = "…"
 	}
 	return variable{unknown: fmt.Errorf("$%.60s is not set", name)}

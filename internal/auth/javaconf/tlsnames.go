@@ -15,7 +15,8 @@ func TLSVersion(name string) (version uint16, known bool) {
 	return version, known
 }
 
-// ClientTLSVersions returns the versions in a list that a client of zooctl speaks. An empty list is no limit.
+// ClientTLSVersions parses a list of TLS versions and returns those that zooctl's client supports. An empty
+// list means unrestricted.
 func ClientTLSVersions(list string) ([]uint16, error) {
 	var versions []uint16
 	for _, name := range splitNames(list) {
@@ -43,8 +44,8 @@ func Cipher(name string) (id uint16, known bool) {
 	return 0, false
 }
 
-// ClientCiphers returns the cipher suites in a list that Go has. Java has more, and a client that offers
-// fewer still obeys the list. An empty list is no limit.
+// ClientCiphers parses a list of cipher suites and returns those that Go implements. Skipping the others is
+// safe, since offering fewer suites still respects the list. An empty list means unrestricted.
 func ClientCiphers(list string) ([]uint16, error) {
 	var ids []uint16
 	for _, name := range splitNames(list) {

@@ -6,16 +6,17 @@ import (
 	"strings"
 )
 
-// userPrefix begins the options that give a server its users: user_NAME="PASSWORD".
+// userPrefix is the prefix of the JAAS options that define a server's users: user_NAME="PASSWORD".
 const userPrefix = "user_"
 
-// hasPasswords reports whether a module stands for SASL DIGEST-MD5. ZooKeeper takes Kafka's module for that, too.
+// hasPasswords reports whether a module configures SASL DIGEST-MD5. ZooKeeper also accepts Kafka's
+// PlainLoginModule for that.
 func (m module) hasPasswords() bool {
 	return strings.HasSuffix(m.class, ".DigestLoginModule") || strings.HasSuffix(m.class, ".PlainLoginModule")
 }
 
-// Users returns the users and passwords in a server's section of a JAAS file, or nil if there is no such section.
-// It refuses modules that use something else than passwords. system has the values for ${PROPERTY}.
+// Users returns the passwords by user from the named server section of a JAAS file, or nil if there is no
+// such section. It rejects modules that are not password-based. system supplies the values for ${PROPERTY}.
 func Users(text, name string, system map[string]string) (map[string]string, error) {
 	sections, err := parseJAAS(text)
 	if err != nil {

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// account is the login of this process with one version of a keytab. All sessions share it: KDCs count failed logins, and lock
-// the principal for everybody after a few.
+// account holds the process-wide login state for one version of a keytab. All sessions share it, because a
+// KDC locks a principal out after a few failed logins.
 type account struct {
-	turn chan struct{} // full while a login is under way
+	turn chan struct{} // semaphore held during a login
 
 	mu    sync.Mutex
 	state accountState
@@ -20,7 +20,7 @@ type account struct {
 type accountState struct {
 	tgt     credential
 	renewAt time.Time
-	refusal error // of the key
+	refusal error // set once the KDC has rejected the key
 }
 
 type accountName struct {
@@ -29,7 +29,7 @@ type accountName struct {
 	Version        keytabVersion
 }
 
-// accounts has an *account for each accountName.
+// accounts maps accountKey to *account.
 var accounts sync.Map
 
 func accountOf(name accountName) *account {
@@ -37,8 +37,8 @@ func accountOf(name accountName) *account {
 	return a.(*account) //nolint:errcheck // nothing else is stored
 }
 
-// tgt returns a ticket-granting ticket. It logs in if it has none, or if half of its life is over; but never
-// with keys that the KDC has refused.
+// tgt returns a ticket-granting ticket. It logs in if there is no ticket or half of the ticket's lifetime has
+// passed. It never retries keys that the KDC has rejected.
 func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, error) {
 	select {
 	case a.turn <- struct{}{}:

@@ -13,7 +13,7 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// credential is a ticket with what its owner knows about it.
+// credential is a Kerberos ticket together with its principals, session key and expiry time.
 type credential struct {
 	Client, Service principal
 	Key             types.EncryptionKey
@@ -36,10 +36,11 @@ type collection interface {
 	read(name string) (*cache, error)
 }
 
-// defaultCache returns the name of the user's cache where KRB5CCNAME is not set.
+// defaultCache returns the name of the ticket cache to use if KRB5CCNAME is not set.
 func (p profile) defaultCache() string { return p.path("default_ccache_name", "/tmp/krb5cc_%{uid}") }
 
-// path returns a setting of [libdefaults], or else usual, with MIT's parameters replaced.
+// path returns a [libdefaults] setting, or fallback if it is not set, with MIT's parameters such as %{uid}
+// expanded.
 func (p profile) path(setting, usual string) string {
 	uid := strconv.Itoa(os.Getuid())
 	return strings.NewReplacer(
@@ -48,7 +49,8 @@ func (p profile) path(setting, usual string) string {
 	).Replace(slices.Concat(p.values("libdefaults", setting), []string{usual})[0])
 }
 
-// loadCache reads the cache of a client, which may be unnamed. name is as in KRB5CCNAME.
+// loadCache reads client's ticket cache. A zero client matches any principal. name has the syntax of
+// KRB5CCNAME.
 func (p profile) loadCache(ctx context.Context, name string, client principal) (c *cache, err error) {
 	switch kind, rest := splitType(name); {
 	case kind == "FILE":
@@ -74,7 +76,8 @@ func unsupportedCache(kind string) *Error {
 	return failure("ticket caches of type %s are not supported here; export KRB5CCNAME=FILE:/tmp/krb5cc_%d and run kinit again, or use a keytab", kind, os.Getuid())
 }
 
-// chooseCache reads the cache with a name. Without a name it reads the client's, or else the primary one.
+// chooseCache reads the named cache from a collection. If name is empty, it reads client's cache, falling
+// back to the primary cache.
 func chooseCache(all collection, name string, client principal) (*cache, error) {
 	if name != "" {
 		return all.read(name)
@@ -95,8 +98,8 @@ func chooseCache(all collection, name string, client principal) (*cache, error) 
 	return primary, err
 }
 
-// kinit returns the command that fills a cache. By itself, that of macOS writes to a cache of type API, which only
-// the system's libraries can read.
+// kinit returns the command to suggest for filling a cache. On macOS it needs -c, because the default cache
+// type there (API) can be read only by system libraries.
 func kinit(system, cache string) string {
 	if system == "darwin" {
 		return "kinit -c " + cache
@@ -116,7 +119,7 @@ func unreadableCache(name string, err error) *Error {
 	return failure("cannot read the ticket cache %s: %v; name another with --kerberos-cache", name, err)
 }
 
-// find returns the client's ticket for a service that lasts longest.
+// find returns the client's latest-expiring ticket for a service.
 func (c *cache) find(service principal) (best credential, found bool) {
 	for _, cred := range c.credentials {
 		if cred.Client == c.client && cred.Service == service && (!found || cred.End.After(best.End)) {
@@ -126,9 +129,9 @@ func (c *cache) find(service principal) (best credential, found bool) {
 	return best, found
 }
 
-// serviceTicket returns a valid ticket that another program has left for a service.
+// serviceTicket returns a valid ticket for a service that another program has cached.
 func (c *cache) serviceTicket(service principal) (credential, bool) {
-	for _, name := range []principal{service, {Name: service.Name}} { // MIT stores a ticket by the name asked for
+	for _, name := range []principal{service, {Name: service.Name}} { // MIT stores tickets under the requested name, which may lack a realm
 		if saved, found := c.find(name); found && time.Now().Before(saved.End) && isAES(saved.Key.KeyType) {
 			return saved, true
 		}
@@ -145,7 +148,7 @@ func (c *cache) hasService(name string) bool {
 	})
 }
 
-// tgt returns the ticket with which the client gets others.
+// tgt returns the cache's ticket-granting ticket, or an error if it is missing or expired.
 func (c *cache) tgt() (credential, error) {
 	tgt, found := c.find(tgs(c.client.Realm, c.client.Realm))
 	switch remedy := kinit(runtime.GOOS, c.name); {

@@ -32,7 +32,7 @@ func readCache(file string) (*cache, error) {
 type cacheFolder string
 
 func (dir cacheFolder) primary() (string, error) {
-	name, _ := readFile(filepath.Join(string(dir), "primary")) // without it, the cache has the usual name
+	name, _ := readFile(filepath.Join(string(dir), "primary")) // if the file is missing, use the default name
 	return filepath.Base(cmp.Or(strings.TrimSpace(string(name)), "tkt")), nil
 }
 

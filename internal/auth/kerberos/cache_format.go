@@ -63,9 +63,9 @@ func (r *cacheReader) credential() (c credential) {
 		r.uint16() // the type again
 	}
 	c.Key.KeyValue = r.readCountedBytes()
-	r.readBytes(4 + 4) // times of the login and of the start
+	r.readBytes(4 + 4) // authtime, starttime
 	c.End = time.Unix(int64(r.uint32()), 0)
-	r.readBytes(4 + 1 + 4) // limit of renewals, user-to-user, flags
+	r.readBytes(4 + 1 + 4) // renew_till, is_skey, ticket flags
 	r.skipList()           // addresses
 	r.skipList()           // authorization data
 	c.Ticket = r.readCountedBytes()

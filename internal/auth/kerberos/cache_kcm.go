@@ -30,7 +30,8 @@ const (
 // kcmIDBytes is the length of the ids in lists.
 const kcmIDBytes = 16
 
-// kcmRefusal is an error code of the daemon. Daemons disagree on the one for a missing cache.
+// kcmError is an error code from the KCM daemon. The code for a missing cache differs between
+// implementations.
 type kcmRefusal int32
 
 func (code kcmRefusal) Error() string {
@@ -72,7 +73,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	}
 	var head struct {
 		Length uint32
-		Status kcmRefusal // of the transport; the operation's own is at the start of the reply
+		Status kcmRefusal // transport status; the operation's status is at the start of the reply
 	}
 	if err := binary.Read(k.conn, binary.BigEndian, &head); err != nil {
 		return nil, err
@@ -93,7 +94,8 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	return reply[4:], nil
 }
 
-// list returns the items of a list of ids, without those that were removed meanwhile.
+// list fetches a list of IDs with the ids operation, and then each entry with the item operation. It skips
+// entries that were removed in between.
 func (k *kcm) list(ids, item kcmOperation, cache string) (items [][]byte, err error) {
 	all, err := k.call(ids, cache)
 	for id := range slices.Chunk(all, kcmIDBytes) {

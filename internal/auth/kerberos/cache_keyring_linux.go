@@ -20,11 +20,11 @@ const (
 	clockKey     = "__krb5_time_offsets__"
 )
 
-// keyring is a collection of type KEYRING: a keyring of the kernel that has a keyring for each cache, and in that
-// a key for each ticket.
+// keyring is a collection of type KEYRING. It is a kernel keyring with one nested keyring per cache, each
+// holding one key per ticket.
 type keyring struct {
 	name  string // KEYRING:ANCHOR:COLLECTION
-	usual string // the primary cache, if no key names one
+	usual string // name of the primary cache if there is no primaryKey entry
 	keys  []kernelKey
 }
 
@@ -33,7 +33,7 @@ type kernelKey struct {
 	kind, name string
 }
 
-// loadKeyring reads ANCHOR:COLLECTION[:CACHE], or COLLECTION.
+// loadKeyring reads the cache whose name is ANCHOR:COLLECTION[:CACHE] or COLLECTION.
 func loadKeyring(name string, client principal) (*cache, error) {
 	// Only the thread that has asked for the persistent keyring may read the keys in it.
 	runtime.LockOSThread()
@@ -71,7 +71,7 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 			return 0, "", errors.New("want KEYRING:persistent:UID")
 		}
 		id, err = unix.KeyctlInt(unix.KEYCTL_GET_PERSISTENT, uid, unix.KEY_SPEC_PROCESS_KEYRING, 0, 0)
-		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() { // on such a kernel, kinit uses the user's keyring
+		if errors.Is(err, unix.EOPNOTSUPP) && uid == os.Getuid() { // without kernel support for persistent keyrings, kinit uses the user keyring
 			id, err = unix.KEY_SPEC_USER_KEYRING, nil
 		}
 		return id, "_krb", err
@@ -120,7 +120,7 @@ func (k keyring) read(name string) (*cache, error) {
 	var credentials [][]byte
 	for _, key := range keys {
 		switch data, err := readKey(key.id); {
-		case err != nil, key.name == clockKey: // the kernel withdraws the key of a ticket at its end
+		case err != nil, key.name == clockKey: // a key becomes unreadable when its ticket expires
 		case key.name == principalKey:
 			client = data
 		default:

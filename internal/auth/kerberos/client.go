@@ -21,10 +21,10 @@ type Settings struct {
 	Canonicalize *bool
 }
 
-// Client gets and keeps the tickets of one principal for the servers of an ensemble. Several goroutines may use
-// it.
+// Client obtains and caches one principal's service tickets for the servers of an ensemble. It is safe for
+// concurrent use.
 type Client struct {
-	// Both may be set before the first use.
+	// LastKeytab and Warn are optional. Set them before the first use.
 	LastKeytab *LastKeytab
 	Warn       func(string)
 
@@ -32,7 +32,7 @@ type Client struct {
 	clientKeytab string // KRB5_CLIENT_KTNAME
 
 	mu      sync.Mutex
-	self    principal          // from the first ticket on: a later kinit must not change the session's identity
+	self    principal          // fixed by the first ticket, so a later kinit cannot change the session's identity
 	tickets map[Server]*ticket // IP is "" if the ticket serves all addresses of the host
 }
 
@@ -40,11 +40,12 @@ type Client struct {
 type ticket struct {
 	credential
 	RenewAt time.Time
-	Refused bool // by the server, which may have a new key
-	Cached  bool // it is from the ticket cache, and not from the KDC
+	Refused bool // the server rejected the ticket, perhaps because its key changed
+	Cached  bool // the ticket came from the ticket cache rather than the KDC
 }
 
-// Absolute returns the settings with the variables of Kerberos and the working directory as they are now.
+// Absolute fills in defaults from KRB5_CONFIG and KRB5CCNAME and makes file names absolute, so that later
+// changes to those variables or the working directory have no effect.
 func (s Settings) Absolute() Settings {
 	s.Keytab = keytabFile(s.Keytab)
 	s.Config = AbsoluteConfig(cmp.Or(s.Config, os.Getenv("KRB5_CONFIG")))
@@ -52,7 +53,7 @@ func (s Settings) Absolute() Settings {
 	return s
 }
 
-// New returns a client. It reads no file yet, but fixes their names: see [Settings.Absolute].
+// New returns a client. It resolves file names with [Settings.Absolute], but does not read the files yet.
 func New(s Settings) *Client {
 	s = s.Absolute()
 	return &Client{
@@ -61,11 +62,11 @@ func New(s Settings) *Client {
 	}
 }
 
-// renewLimit is how long a login waits for a new ticket while it has an old one to try.
+// renewTimeout is how long a login waits for a new ticket if it can fall back to an old one.
 const renewLimit = 500 * time.Millisecond
 
-// Prepare returns the login to a server. It asks the KDC only if it has no valid ticket. If that fails, it uses
-// the old ticket: servers accept one for some minutes after its end, since clocks may differ.
+// Prepare returns a Login for a server. It fetches a ticket only if it has no valid one. If fetching fails,
+// it falls back to the old ticket, since servers tolerate a few minutes of clock skew after expiry.
 func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
 	old, found := c.heldTicket(server)
 	if found && !old.Refused && time.Now().Before(old.End) {
@@ -110,7 +111,7 @@ func (c *Client) fetch(ctx context.Context, server Server) (ticket, error) {
 		return ticket{}, err
 	}
 	got, err := c.fetchFrom(ctx, newKDCs(p), server)
-	if errors.Is(err, errTGTRefused) { // a keytab gives a new one
+	if errors.Is(err, errTGTRefused) { // with a keytab, the retry obtains a new ticket-granting ticket
 		got, err = c.fetchFrom(ctx, newKDCs(p), server)
 	}
 	return got, err

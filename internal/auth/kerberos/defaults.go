@@ -13,7 +13,7 @@ import (
 // setting returns a value of [libdefaults], or "".
 func (p profile) setting(name string) string { return p.firstWord("libdefaults", name) }
 
-// flag returns a boolean of [libdefaults], and whether it is set to one.
+// flag returns a boolean setting from [libdefaults]. set is false if the setting is missing or not a boolean.
 func (p profile) flag(name string) (value, set bool) {
 	switch strings.ToLower(p.setting(name)) {
 	case "y", "yes", "true", "t", "1", "on":
@@ -65,8 +65,8 @@ const (
 	rc4        = etypeID.RC4_HMAC
 )
 
-// isAES reports whether an encryption type can be that of a session with a server. The others have an older
-// format of tokens.
+// isAES reports whether enctype is an AES type. Session keys for ZooKeeper must be AES, because other types
+// use an older GSSAPI token format.
 func isAES(enctype int32) bool { return slices.Contains(enctypesNamed("aes"), enctype) }
 
 // enctypesNamed returns the supported encryption types that a word in krb5.conf stands for.

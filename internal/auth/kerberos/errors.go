@@ -9,10 +9,11 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/errorcode"
 )
 
-// Error is a failed login. Its message is one line with the remedy, and holds no secret.
+// Error describes a failed login. Its message is a single line that includes a hint and never contains a
+// secret.
 type Error struct {
 	NoKDC bool // no KDC has answered, so a later attempt may succeed
-	Retry bool // the next attempt uses another ticket
+	Retry bool // a retry would use a different ticket
 
 	text  string
 	cause error
@@ -40,8 +41,8 @@ var (
 	errMalformed      = errors.New("malformed")
 )
 
-// recoverPanic runs a function of the library on bytes from outside. The library panics on some, and quotes keys in
-// its errors.
+// recoverPanic runs a library call on untrusted input, and converts any panic or error to errMalformed. The
+// library panics on some inputs, and its errors can contain key material.
 func recoverPanic(parse func() error) (err error) {
 	defer func() {
 		if recover() != nil {
@@ -54,7 +55,7 @@ func recoverPanic(parse func() error) (err error) {
 	return nil
 }
 
-// refusalError turns the KDC's refusal of a client's request for a service into an Error.
+// explainKRBError converts the KDC's error reply to a ticket request into an Error with a hint.
 func refusalError(r *refusal, client, service principal) *Error {
 	switch r.Code {
 	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
@@ -82,7 +83,8 @@ func refusalError(r *refusal, client, service principal) *Error {
 	return failure("the KDC refuses %s a ticket for %s with error %d (%.200q); its log says more", client, service, r.Code, cmp.Or(r.Text, errorcode.Lookup(r.Code)))
 }
 
-// concernsTicket reports whether the KDC has refused the ticket in a request, and not what was asked for.
+// concernsTicket reports whether the error is about the ticket-granting ticket presented, rather than the
+// ticket requested.
 func (r *refusal) concernsTicket() bool {
 	return r.Code == errorcode.KDC_ERR_TGT_REVOKED || (r.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && r.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
 		r.Code == errorcode.KRB_ERR_GENERIC

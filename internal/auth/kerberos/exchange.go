@@ -16,8 +16,8 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// login gets a ticket-granting ticket with the keys of a keytab. If a replica refuses, it asks the primary KDC, which
-// knows of a new key first.
+// login obtains a ticket-granting ticket with a keytab's keys. If a replica KDC rejects the login, it retries
+// at the primary KDC, since a new key may not have been replicated yet.
 func (k kdcs) login(ctx context.Context, keys *keys) (credential, error) {
 	realm := keys.client.Realm
 	routes, err := k.routes(ctx, realm)
@@ -38,7 +38,7 @@ func (k kdcs) login(ctx context.Context, keys *keys) (credential, error) {
 	return tgt, err
 }
 
-// loginAt logs in at one of some KDCs, and returns the one that has answered, if any.
+// loginAt performs the AS exchange over the given routes. It also returns the route that answered, if any.
 func (k kdcs) loginAt(ctx context.Context, routes []route, keys *keys) (credential, route, error) {
 	service := tgs(keys.client.Realm, keys.client.Realm)
 	var held, others []int32 // the KDC encrypts its reply with the first type for which the client has a key
@@ -72,7 +72,7 @@ func (k kdcs) loginAt(ctx context.Context, routes []route, keys *keys) (credenti
 	return tgt, got.from, err
 }
 
-// open returns the ticket in the reply to a login.
+// decryptReply decrypts an AS-REP and returns the credential in it.
 func (k *keys) open(data []byte, request requestBody, skew time.Duration) (credential, error) {
 	var reply kdcReply
 	if kindASReply.decode(data, &reply) != nil {
@@ -86,7 +86,7 @@ func (k *keys) open(data []byte, request requestBody, skew time.Duration) (crede
 		if err != nil {
 			continue
 		}
-		if time.Since(g.LoggedIn).Abs() > skew+time.Second { // the KDC omits fractions
+		if time.Since(g.LoggedIn).Abs() > skew+time.Second { // KDC times have no fractional seconds
 			return credential{}, clockSkewError(g.LoggedIn)
 		}
 		return reply.credential(g, k.client, request)
@@ -94,7 +94,7 @@ func (k *keys) open(data []byte, request requestBody, skew time.Duration) (crede
 	return credential{}, staleKeytab(k.client)
 }
 
-// askedFor returns the key with which the KDC wants the client to prove itself.
+// preauthKey returns the key that the KDC requests for pre-authentication.
 func (k *keys) askedFor(r *refusal, allowed []int32) (key keytab.Entry, ok bool) {
 	var hints types.PADataSequence
 	var wanted types.ETypeInfo2
@@ -113,7 +113,7 @@ func (k *keys) askedFor(r *refusal, allowed []int32) (key keytab.Entry, ok bool)
 	return key, len(wanted) == 0
 }
 
-// addTimestamp adds the proof that the client has the key.
+// addTimestamp adds encrypted-timestamp pre-authentication to a request.
 func addTimestamp(request *kdcRequest, key keytab.Entry) error {
 	now, err := types.GetPAEncTSEncAsnMarshalled()
 	if err != nil {
@@ -128,7 +128,7 @@ func addTimestamp(request *kdcRequest, key keytab.Entry) error {
 	return err
 }
 
-// maxRealms limits the realms on the way to a service.
+// maxRealms limits the length of a chain of cross-realm referrals.
 const maxRealms = 10
 
 // serviceTicket gets a ticket for a service. It follows the KDCs' referrals (RFC 6806), to the realm that was asked for
@@ -228,7 +228,8 @@ func send(ctx context.Context, routes []route, request kdcRequest, lead time.Dur
 	return ask(ctx, request.Body.Realm, routes, data, lead)
 }
 
-// open decrypts a reply. Some KDCs give the grants of both exchanges the same tag.
+// decryptGrant decrypts the encrypted part of a reply. It accepts both the AS and the TGS tag, because some
+// KDCs use the same tag for both exchanges.
 func (r *kdcReply) open(key types.EncryptionKey, usage uint32) (g grant, err error) {
 	plain, err := decrypt(r.Grant, key, usage)
 	if err == nil && kindTGSGrant.decode(plain, &g) != nil {
@@ -237,8 +238,8 @@ func (r *kdcReply) open(key types.EncryptionKey, usage uint32) (g grant, err err
 	return g, err
 }
 
-// credential returns the ticket in a reply, if that answers the request: it is for the service, or refers to
-// another realm.
+// credential verifies that a reply matches the request, and returns its ticket. The ticket may be a referral
+// to another realm.
 func (r *kdcReply) credential(g grant, client principal, request requestBody) (credential, error) {
 	c := credential{
 		Client:  principal{r.Client.PrincipalNameString(), r.ClientRealm},
@@ -248,7 +249,8 @@ func (r *kdcReply) credential(g grant, client principal, request requestBody) (c
 	// Active Directory does not keep the case of names.
 	sameClient := strings.EqualFold(c.Client.String(), client.String())
 	sameService := strings.EqualFold(c.Service.Name, request.Service.PrincipalNameString())
-	// A login is not signed. Other requests are, and the KDC may answer them with a referral or a canonical name.
+	// An AS request is not integrity-protected, so the reply must name the same service. A TGS request is
+	// protected, so the KDC may answer with a referral or a canonical name.
 	mayDiffer := len(request.Client.NameString) == 0 && (c.Service.isTGS() || types.IsFlagSet(&request.Options, flags.Canonicalize))
 	if g.Nonce != request.Nonce || !sameClient || !strings.EqualFold(g.Realm, request.Realm) || (!sameService && !mayDiffer) {
 		return credential{}, mismatchedReplyError(request.Realm)

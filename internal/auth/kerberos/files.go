@@ -39,7 +39,7 @@ func readFile(name string) (data []byte, err error) {
 	return data, err
 }
 
-// absolute returns a file name that works in every directory. "" stays.
+// absolute returns the absolute form of a file name. An empty name stays empty.
 func absolute(name string) string {
 	abs, err := filepath.Abs(name)
 	if name == "" || err != nil {
@@ -70,7 +70,7 @@ func AbsoluteCache(name string) string {
 // splitType splits TYPE:REST. A name without a type is a file.
 func splitType(name string) (kind, rest string) {
 	kind, rest, typed := strings.Cut(name, ":")
-	if !typed || len(kind) < 2 || strings.ContainsAny(kind, `/\.`) { // one letter is a drive
+	if !typed || len(kind) < 2 || strings.ContainsAny(kind, `/\.`) { // a single letter is a Windows drive
 		return "FILE", name
 	}
 	return kind, rest

@@ -17,9 +17,10 @@ import (
 const (
 	// kdcLead is the time for one KDC to answer before the next one is asked in parallel.
 	kdcLead = 300 * time.Millisecond
-	// proofLead is that time for a request that proves a key. Each KDC that gets a wrong one counts a failed login.
+	// preauthHedgeDelay replaces hedgeDelay for pre-authenticated requests. It is longer because every KDC
+	// that sees a wrong key counts a failed login.
 	proofLead = 2 * time.Second
-	// udpRepeat is the time after which a datagram is first sent again.
+	// udpRetryDelay is the time before the first retransmission of a UDP request.
 	udpRepeat = time.Second
 	// maxAnswer is the maximum length of a KDC's answer, in bytes.
 	maxAnswer = 1 << 20
@@ -130,7 +131,7 @@ func exchangeDatagrams(conn net.Conn, request []byte) ([]byte, error) {
 		if _, err := conn.Write(request); err != nil {
 			return nil, err
 		}
-		_ = conn.SetReadDeadline(time.Now().Add(wait)) // after a failure, so does the read
+		_ = conn.SetReadDeadline(time.Now().Add(wait)) // if this fails, the read fails too
 		if n, err := conn.Read(reply); !errors.Is(err, os.ErrDeadlineExceeded) {
 			return reply[:n], err
 		}

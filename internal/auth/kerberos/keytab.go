@@ -18,19 +18,20 @@ type keys struct {
 	version keytabVersion
 }
 
-// keytabVersion changes with the file. touch changes it too, for a key that a KDC has refused by mistake.
+// keytabVersion identifies one version of a keytab file. It includes the modification time, so that touching
+// the file allows retrying a key that a KDC rejected by mistake.
 type keytabVersion struct {
 	content  [sha256.Size]byte
 	modified int64
 }
 
-// keytabFile returns the absolute path in the name of a keytab.
+// keytabFile strips any FILE: or WRFILE: prefix from a keytab name and returns the absolute path.
 func keytabFile(name string) string {
 	return absolute(strings.TrimPrefix(strings.TrimPrefix(name, "WRFILE:"), "FILE:"))
 }
 
-// loadKeys reads the keys of a client. If its name or realm is open, the first entry that fits decides; for
-// the realm, usualRealm goes first.
+// loadKeys reads a client's keys from a keytab. If the client's name or realm is empty, the first matching
+// entry supplies it. For a name without a realm, defaultRealm is preferred.
 func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 	data, err := readFile(file)
 	if err != nil {
@@ -79,16 +80,16 @@ func (k *keys) newest(enctype int32) (keytab.Entry, bool) {
 	return keytab.Entry{}, false
 }
 
-// LastKeytab keeps the last keys with which a login has succeeded, for the time in which their file is replaced or
-// wrong. The nil pointer keeps none.
+// LastKeytab remembers the keys of the last successful login, as a fallback while the keytab file is being
+// replaced or is invalid. A nil *LastKeytab remembers nothing.
 type LastKeytab struct {
 	mu      sync.Mutex
 	file    string
 	keys    *keys
-	problem string // the last one that was reported
+	problem string // last error reported, to avoid repeating the warning
 }
 
-// accepted returns the keys that have worked last, or nil.
+// accepted returns the keys of the last successful login with file, or nil.
 func (l *LastKeytab) accepted(file string) *keys {
 	if l == nil {
 		return nil

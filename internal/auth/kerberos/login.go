@@ -16,15 +16,15 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// Login is a ticket for one connection to a server.
+// Login authenticates one connection to a server with a service ticket.
 type Login struct {
 	client *Client
 	server Server
 	ticket
-	notRenewed error // why the ticket is an old one
+	notRenewed error // why renewal failed, if an old ticket is being used
 }
 
-// ErrRefused is what the function that sends a token returns if the server refuses it.
+// ErrRefused is the error that the send callback of [Login.Run] must return if the server rejects a token.
 var ErrRefused = errors.New("the server refused the token")
 
 const (
@@ -36,8 +36,8 @@ const (
 	noLayer        = 1 // SASL's security layer: ZooKeeper neither signs nor encrypts later traffic
 )
 
-// Run authenticates the client to the server, and the server to the client. send sends a token and returns the
-// server's. Its errors other than [ErrRefused] are returned as they are.
+// Run performs mutual authentication with the server. send must send a token and return the server's reply
+// token. Errors from send, other than [ErrRefused], are returned unchanged.
 func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	err := l.run(send)
 	if !errors.Is(err, ErrRefused) && !errors.Is(err, errMalformed) {
@@ -45,7 +45,7 @@ func (l *Login) Run(send func(token []byte) ([]byte, error)) error {
 	}
 	l.client.withTicket(l.server, func(t *ticket) { t.Refused = true })
 	switch {
-	case l.notRenewed != nil && l.Cached && time.Now().Before(l.End): // a valid ticket was refused, whatever the KDC does
+	case l.notRenewed != nil && l.Cached && time.Now().Before(l.End): // the server rejected an unexpired ticket, so the failed renewal is not the cause
 	case l.notRenewed != nil:
 		return l.notRenewed
 	case l.Cached:
@@ -90,12 +90,12 @@ type handshake struct {
 	wrapFlags     byte
 }
 
-// request shows the ticket, and asks the server to prove itself.
+// request returns the initial token, an AP-REQ that asks for mutual authentication.
 func (h *handshake) request() (_ []byte, err error) {
 	if h.authenticator, err = types.NewAuthenticator(h.Client.Realm, h.Client.wire()); err != nil {
 		return nil, err
 	}
-	const bindingBytes = 16 // of the channel binding, which is zero
+	const bindingBytes = 16 // length of the channel binding, which is all zeros
 	options := make([]byte, 4+bindingBytes+4)
 	binary.LittleEndian.PutUint32(options, bindingBytes)
 	binary.LittleEndian.PutUint32(options[4+bindingBytes:], gssapi.ContextFlagMutual|gssapi.ContextFlagInteg)
@@ -106,7 +106,8 @@ func (h *handshake) request() (_ []byte, err error) {
 	return asn1tools.AddASNAppTag(slices.Concat([]byte(requestToken), body), 0), err
 }
 
-// verify checks the server's proof: only the service can read the time in the request.
+// verify checks that the AP-REP echoes the authenticator's timestamp, which only the real service can
+// decrypt.
 func (h *handshake) verify(token []byte) ([]byte, error) {
 	_, body, _ := bytes.Cut(token, []byte(replyToken))
 	var reply apReply

@@ -12,11 +12,12 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// The messages of RFC 4120, section 5. Those that the client only reads end with the last field that it needs.
+// This file defines the messages of RFC 4120, section 5. Messages that are only decoded omit unneeded
+// trailing fields.
 
 const protocolVersion = 5
 
-// kind is the application tag of a message, and its type.
+// kind is a Kerberos message type, which is also its ASN.1 application tag.
 type kind int
 
 const (
@@ -140,11 +141,11 @@ func newRequest(k kind, service principal, enctypes []int32) kdcRequest {
 	return kdcRequest{Version: protocolVersion, Kind: int(k), Body: requestBody{
 		Options: types.NewKrbFlags(), Realm: service.Realm, Service: service.wire(), Enctypes: enctypes,
 		Until: time.Now().UTC().Add(24 * time.Hour),
-		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1), // KDCs disagree on its sign
+		Nonce: int64(binary.BigEndian.Uint32(nonce[:]) >> 1), // 31 bits, since KDCs disagree on whether the nonce is signed
 	}}
 }
 
-// apRequest returns the message with which the client shows a ticket.
+// apRequest returns an encoded AP-REQ that presents the ticket.
 func (c credential) apRequest(a types.Authenticator, usage uint32, options asn1.BitString) ([]byte, error) {
 	plain, err := kindAuthenticator.encode(a)
 	if err != nil {

@@ -23,14 +23,15 @@ func parsePrincipal(text string) principal {
 	return principal{text[:at], text[at+1:]}
 }
 
-// tgs returns the service that issues the tickets of a realm, as another or the same realm knows it.
+// tgs returns the ticket-granting service principal krbtgt/realm@knownIn. The realms differ for cross-realm
+// tickets.
 func tgs(realm, knownIn string) principal { return principal{"krbtgt/" + realm, knownIn} }
 
 func (p principal) isTGS() bool { return strings.HasPrefix(p.Name, "krbtgt/") }
 
 func (p principal) String() string { return strings.TrimSuffix(p.Name+"@"+p.Realm, "@") }
 
-// matches reports whether other has the parts that p names.
+// matches reports whether other matches p. An empty name or realm in p matches anything.
 func (p principal) matches(other principal) bool {
 	return (p.Name == "" || p.Name == other.Name || p.namesThisHostAs(other.Name)) && (p.Realm == "" || p.Realm == other.Realm)
 }
@@ -42,7 +43,8 @@ func (p principal) wire() types.PrincipalName {
 	return types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, p.Name)
 }
 
-// wireAsService is wire for a service. A KDC gives a referral only for a name whose type says that it has a host.
+// wireAsService is like wire, but gives SERVICE/HOST names the host-based name type, which KDCs require for
+// referrals.
 func (p principal) wireAsService() types.PrincipalName {
 	if strings.Count(p.Name, "/") == 1 {
 		return types.NewPrincipalName(nametype.KRB_NT_SRV_HST, p.Name)
@@ -50,8 +52,8 @@ func (p principal) wireAsService() types.PrincipalName {
 	return p.wire()
 }
 
-// namesThisHostAs reports whether p is NAME/_HOST, and name has this machine's name in that place, with or without
-// a domain.
+// matchesLocalHost reports whether p is NAME/_HOST and name is NAME/ followed by the local host name, with or
+// without a domain.
 func (p principal) namesThisHostAs(name string) bool {
 	service, isPattern := strings.CutSuffix(p.Name, "/_HOST")
 	if !isPattern {

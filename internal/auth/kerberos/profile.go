@@ -12,13 +12,13 @@ import (
 
 const (
 	systemConfig = "/etc/krb5.conf"
-	maxIncludes  = 200      // files in all; it also ends a file that includes itself
-	maxKeyBytes  = 1 << 10  // of a setting's name with those of its blocks
-	maxTextBytes = 16 << 20 // of all files together
+	maxIncludes  = 200      // total number of files; also stops include cycles
+	maxKeyBytes  = 1 << 10  // length of a profile key
+	maxTextBytes = 16 << 20 // total size of all files
 )
 
-// profile is the content of krb5.conf: the values of each setting in the order of the files. A key has the
-// section, the blocks and the name, with newlines between them.
+// profile is a parsed krb5.conf. It maps each setting to its values in file order. A key consists of the
+// section, any enclosing blocks and the setting's name, joined by newlines.
 type profile map[string][]string
 
 func (p profile) values(path ...string) []string { return p[strings.Join(path, "\n")] }
@@ -38,8 +38,8 @@ func firstWord(text string) string {
 	return ""
 }
 
-// loadProfile reads the files in a value of KRB5_CONFIG, or the system's for "". Like kinit, it skips those
-// that are missing.
+// loadProfile reads the files listed in a KRB5_CONFIG value, or /etc/krb5.conf if list is empty. Like kinit,
+// it skips missing files.
 func loadProfile(list string) (profile, error) {
 	files := filepath.SplitList(list)
 	if list == "" {
@@ -93,7 +93,8 @@ func (r *profileReader) folder(name string) error {
 	return nil
 }
 
-// isIncluded reports whether includedir reads a file. It omits what editors and package managers leave behind.
+// isIncluded reports whether includedir reads a file with this name. Backup files from editors and package
+// managers are skipped.
 func isIncluded(name string) bool {
 	if strings.HasSuffix(name, ".conf") {
 		return !strings.HasPrefix(name, ".")
@@ -123,7 +124,7 @@ func (r *profileReader) include(directive, name string) error {
 	return r.file(name)
 }
 
-// parse adds the settings in the text of a file. Errors quote none of it: the file may be a keytab.
+// parse adds the settings in text. Errors never quote the text, in case the file is really a keytab.
 func (p profile) parse(name, text string, include func(directive, name string) error) error {
 	var at position
 	number := 0
@@ -146,7 +147,7 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 	return nil
 }
 
-// position is where the parser is in a file.
+// parserState tracks the current section and open blocks in a krb5.conf.
 type position struct {
 	open  []string // the keys of the section and of each open block
 	empty string   // the key of the previous line if that had no value: its { may follow

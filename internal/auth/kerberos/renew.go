@@ -7,15 +7,15 @@ import (
 )
 
 const (
-	// firstRenewal spares the KDC the requests of commands that end at once.
+	// firstRenewal delays the first renewal, so that short-lived commands send no extra requests to the KDC.
 	firstRenewal = 100 * time.Millisecond
 	minRenewal   = time.Second
-	maxRenewal   = time.Minute // also after a failure
+	maxRenewal   = time.Minute // longest interval between checks; also the retry delay after a failure
 	fetchLimit   = 10 * time.Second
 )
 
-// Renew keeps a valid ticket for every host until ctx ends, so that a session can move to any server while the
-// KDC is down. It calls expired when a ticket has ended and there is no new one, once until that changes.
+// Renew keeps a valid ticket for every host until ctx is done, so that a session can fail over to any server
+// while the KDC is down. If a ticket has expired and cannot be replaced, it calls expired, once per outage.
 func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error)) {
 	reported := false
 	for pause := firstRenewal; ; {
@@ -40,8 +40,8 @@ func (c *Client) Renew(ctx context.Context, hosts []string, expired func(error))
 	}
 }
 
-// renew gets a ticket for a server if one is due, and returns the time until the next look. It fails only if the
-// old ticket has ended.
+// renew fetches a ticket for a server if renewal is due, and returns the time until the next check. It
+// returns an error only if the old ticket has expired.
 func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error) {
 	old, found := c.heldTicket(server)
 	if found && time.Now().Before(old.RenewAt) {

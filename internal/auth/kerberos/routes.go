@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// kdcs finds and asks the KDCs of all realms.
+// kdcs locates and queries the KDCs of any realm.
 type kdcs struct {
 	profile
 	lookupSRV func(ctx context.Context, service, network, name string) (string, []*net.SRV, error)
@@ -17,19 +17,19 @@ type kdcs struct {
 
 func newKDCs(p profile) kdcs { return kdcs{p, net.DefaultResolver.LookupSRV} }
 
-// route is a way to reach a KDC.
+// route is a KDC's transport protocol and address.
 type route struct{ network, addr string }
 
 func (r route) sameKDC(other route) bool {
 	return strings.EqualFold(strings.Replace(r.addr, ".:", ":", 1), strings.Replace(other.addr, ".:", ":", 1))
 }
 
-// startingWith returns routes with one of them first.
+// startingWith returns a copy of routes with first moved to the front.
 func startingWith(first route, routes []route) []route {
 	return append([]route{first}, slices.DeleteFunc(slices.Clone(routes), func(r route) bool { return r == first })...)
 }
 
-// routes returns the ways to the KDCs of a realm.
+// routes returns the routes to a realm's KDCs, from krb5.conf or else from DNS.
 func (k kdcs) routes(ctx context.Context, realm string) ([]route, error) {
 	listed := k.values("realms", realm, "kdc")
 	if len(listed) == 0 {
@@ -48,7 +48,7 @@ func (k kdcs) routes(ctx context.Context, realm string) ([]route, error) {
 	return routes, nil
 }
 
-// primaryRoutes returns the ways to the KDC at which keys are changed, if that is known.
+// primaryRoutes returns the routes to a realm's primary KDC, if it is known.
 func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
 	for _, setting := range []string{"primary_kdc", "master_kdc"} {
 		if listed := k.values("realms", realm, setting); len(listed) > 0 {
@@ -56,9 +56,9 @@ func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
 		}
 	}
 	if len(k.values("realms", realm, "kdc")) > 0 {
-		return nil // a wrong key is reported without a wait for DNS
+		return nil // do not delay the report of a wrong key with a DNS lookup
 	}
-	listed, _ := k.fromDNS(ctx, "kerberos-master", realm) // the replica's answer stands
+	listed, _ := k.fromDNS(ctx, "kerberos-master", realm) // on failure, the caller keeps the replica's answer
 	return k.routesTo(listed)
 }
 
@@ -73,10 +73,10 @@ func (k kdcs) fromDNS(ctx context.Context, service, realm string) (listed []stri
 			err = failed
 		}
 		for _, r := range records {
-			if r.Target != "." { // "there is no such service"
+			if r.Target != "." { // "." means that the service is not available
 				listed = append(listed, net.JoinHostPort(r.Target, strconv.Itoa(int(r.Port))))
 			}
-			if r.Target != "." && network == "udp" { // udp_preference_limit must not remove the only way
+			if r.Target != "." && network == "udp" { // explicit, so that udp_preference_limit cannot remove the only route
 				listed = append(listed, "udp/"+listed[len(listed)-1])
 			}
 		}
@@ -87,7 +87,8 @@ func (k kdcs) fromDNS(ctx context.Context, service, realm string) (listed []stri
 	return nil, err
 }
 
-// routesTo returns the ways to some KDCs. TCP goes first: it loses nothing, and has room for large tickets.
+// routesTo converts kdc entries to routes. TCP routes come first, because TCP is reliable and can carry large
+// tickets.
 func (p profile) routesTo(listed []string) []route {
 	var tcp, udp []route
 	for _, kdc := range listed {

@@ -2,7 +2,7 @@ package kerberos
 
 import "encoding/json"
 
-// savedClient is a Client in a form for another process.
+// savedClient is the serialized form of a Client.
 type savedClient struct {
 	Settings     Settings
 	ClientKeytab string

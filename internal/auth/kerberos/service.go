@@ -49,8 +49,8 @@ func (s Settings) principals(ctx context.Context, p profile, server Server, clie
 	}
 }
 
-// withDomain returns a host, and after a short name also that name in the domain of qualify_shortname, or else in
-// the resolver's first search domain.
+// withDomain returns the names to try for a host. An unqualified name is followed by its qualified form,
+// using qualify_shortname or else the resolver's first search domain.
 func (p profile) withDomain(host string) []string {
 	if strings.ContainsAny(host, ".:") {
 		return []string{host}
@@ -76,7 +76,8 @@ func searchDomain(text string) (domain string) {
 	return domain
 }
 
-// spellings returns the forms of a host name to try: true is the canonical one, false the given one.
+// canonicalizeOrder returns the forms of a host name to try, in order: true for the canonical name and false
+// for the name as given.
 func (s Settings) spellings(p profile) []bool {
 	canonical, set := p.flag("dns_canonicalize_hostname")
 	switch {
@@ -90,7 +91,8 @@ func (s Settings) spellings(p profile) []bool {
 	return []bool{false}
 }
 
-// canonicalHost returns the name of the server's address, as Java does, or else the target of its alias, or "".
+// canonicalHost returns the server's canonical host name, or "". If reverse is true, it first tries a reverse
+// DNS lookup, as Java does. It falls back to the CNAME target.
 func canonicalHost(ctx context.Context, server Server, reverse bool) string {
 	if reverse {
 		if names, _ := net.DefaultResolver.LookupAddr(ctx, server.IP); len(names) > 0 {

@@ -9,12 +9,12 @@ import (
 	"strings"
 )
 
-// source is where tickets for services come from.
+// source obtains service tickets using either a ticket cache or a keytab.
 type source struct {
 	kdcs    kdcs
 	client  principal
 	tgt     credential
-	noTGT   error    // why there is none
+	noTGT   error    // why tgt is unusable, or nil
 	cache   *cache   // nil for a keytab
 	account *account // nil for a cache
 }
@@ -42,7 +42,8 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 	if err != nil {
 		return c.fromKeytab(ctx, k, keytab, self)
 	}
-	// As with MIT's client, the owner of an expired cache does not become somebody else.
+	// As in MIT's client, use the keytab only if it has keys for the expired cache's principal, so that the
+	// identity does not change.
 	if _, err := loadKeys(keytab, from.client, ""); err != nil {
 		return from, nil //nolint:nilerr // noTGT has the reason
 	}
@@ -70,8 +71,8 @@ func (k kdcs) fromCache(ctx context.Context, name string, self principal) (sourc
 	return from, nil
 }
 
-// fromKeytab logs in with the keys in a file. If these are unusable, another principal's or refused, it logs in with
-// those that have worked last.
+// fromKeytab logs in with a keytab. If the file is unusable, belongs to another principal or has rejected
+// keys, it falls back to the keys of the last successful login.
 func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self principal) (source, error) {
 	previous := c.LastKeytab.accepted(file)
 	if previous != nil && self.Name == "" {
@@ -106,8 +107,9 @@ func (c *Client) logIn(ctx context.Context, k kdcs, file string, keys *keys) (so
 	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
 }
 
-// ticket returns a ticket for the first of the names that the cache or the KDC knows, and whether that name depends
-// on the server's address. The cache goes first, unless it has nothing better than the old ticket.
+// ticket returns a ticket for the first principal in names that the cache or the KDC knows. byAddress reports
+// whether that principal depends on the server's IP address. A cached ticket is preferred if it expires later
+// than old, unless the server rejected old.
 func (s source) ticket(ctx context.Context, names iter.Seq2[principal, bool], old ticket) (_ ticket, byAddress bool, err error) {
 	saved, savedByAddress := s.cached(names)
 	if saved.Cached && !old.Refused && saved.End.After(old.End) {
@@ -123,7 +125,7 @@ func (s source) ticket(ctx context.Context, names iter.Seq2[principal, bool], ol
 func (s source) cached(names iter.Seq2[principal, bool]) (_ ticket, byAddress bool) {
 	for service, byAddress := range names {
 		if s.cache == nil || !s.cache.hasService(service.Name) {
-			break // further names need the resolver
+			break // avoid the DNS lookups needed for further names
 		}
 		if saved, found := s.cache.serviceTicket(service); found {
 			return ticket{credential: saved, Cached: true}, byAddress

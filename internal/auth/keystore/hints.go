@@ -7,5 +7,5 @@ const (
 	encryptAnew  hints.Hint = "`openssl pkey -aes256 -in {file} -out NEW` writes it in that form"
 )
 
-// ConvertHint says how to turn the store in a file into one that this package reads.
+// ConvertHint returns a hint for converting a store to a supported format.
 func ConvertHint(file string) string { return convertStore.With(hints.File(file)) }

@@ -183,10 +183,10 @@ func (r *reader) number() uint32 {
 	return 0
 }
 
-// bytes reads a length of four bytes, and that many bytes.
+// bytes reads a byte string with a 32-bit length prefix.
 func (r *reader) bytes() []byte { return r.readBytes(r.number()) }
 
-// text reads a length of two bytes, and that many bytes.
+// text reads a byte string with a 16-bit length prefix.
 func (r *reader) text() []byte {
 	if b := r.readBytes(2); b != nil {
 		return r.readBytes(uint32(binary.BigEndian.Uint16(b)))

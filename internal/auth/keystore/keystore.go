@@ -1,9 +1,8 @@
-// Package keystore reads the key stores and trust stores of Apache ZooKeeper's clients and servers: PEM,
-// PKCS12, and JKS, the old format of Java's keytool. It refuses other formats, and names the command that
-// converts them.
+// Package keystore parses the key stores and trust stores used with Apache ZooKeeper: PEM, PKCS12 and JKS
+// (the old format of Java's keytool). For unsupported formats, the error suggests a conversion command.
 //
-// It checks a length in a file before it allocates memory for it, and refuses a JKS file that was changed
-// without its password. No error contains a password. The package opens no file.
+// Length fields are validated before memory is allocated, and the integrity hash of a JKS file is verified.
+// Errors never contain a password. The package does not open files.
 package keystore
 
 import (
@@ -24,8 +23,8 @@ import (
 
 // Store is the content of a key store.
 type Store struct {
-	Name     string // of the file, for messages
-	KeyName  string // of a second file, whose PEM key is at the end of Data
+	Name     string // file name, for messages
+	KeyName  string // name of a separate PEM key file whose content is appended to Data
 	Type     string // PEM, JKS, PKCS12, BCFKS, or "" to detect it
 	Password string
 	Data     []byte
@@ -55,7 +54,8 @@ func (s *Store) kind() (string, error) {
 	return "", s.errorf("%s is not a type of key store", s.Type)
 }
 
-// passwordText returns the password as UTF-8. Java reads a properties file as ISO 8859-1.
+// passwordText returns the password as UTF-8. Invalid UTF-8 is decoded as ISO 8859-1, the encoding of Java
+// properties files.
 func (s *Store) passwordText() string {
 	if utf8.ValidString(s.Password) {
 		return s.Password
@@ -133,9 +133,9 @@ func Trusted(s Store) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Certificates returns the trusted certificates in a store, which may also hold a key. These are all of a PEM
-// file, and otherwise those that keytool has marked as trusted. openssl sets no mark: of its PKCS12 files, the
-// certificates beside that of the key count.
+// Certificates returns the trusted certificates in a store, which may also hold a key. In a PEM file, all
+// certificates are trusted. In other formats, only those marked by keytool are. PKCS12 files from openssl
+// have no marks, so all certificates except the key's own are trusted.
 func Certificates(s Store) ([]*x509.Certificate, error) {
 	return lastCertificates.of(s, readCertificates)
 }
@@ -164,10 +164,10 @@ func readCertificates(s Store) ([]*x509.Certificate, error) {
 	return certs, nil
 }
 
-// IsCutOff reports whether a store is a PEM file that ends inside a block. The other formats cannot be read if they
-// are cut off.
+// IsTruncated reports whether the store is a PEM file that ends inside a block. Other formats need no such
+// check, because they fail to parse when truncated.
 func (s *Store) IsCutOff() bool {
-	kind, _ := s.kind() // "" for what is no store
+	kind, _ := s.kind() // "" if the data is not a key store
 	at := bytes.LastIndex(s.Data, []byte("-----BEGIN "))
 	if kind != "PEM" || at < 0 {
 		return false
@@ -207,7 +207,7 @@ func (s *Store) pemKey() (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	private, err := parseKey(der)
-	if err != nil && key.Type == encryptedKey { // nothing else shows that the password is right
+	if err != nil && key.Type == encryptedKey { // a parse error is the only sign of a wrong password
 		err = ErrPassword
 	}
 	return tls.Certificate{Certificate: certs, PrivateKey: private}, err
@@ -215,7 +215,8 @@ func (s *Store) pemKey() (tls.Certificate, error) {
 
 const encryptedKey = "ENCRYPTED PRIVATE KEY"
 
-// decryptPEM returns the content of a key, which may be encrypted as openssl does by default.
+// decryptPEM returns the DER bytes of a PEM key, decrypting them if necessary. It supports openssl's default
+// encryption.
 func (s *Store) decryptPEM(key *pem.Block) ([]byte, error) {
 	if key.Type != encryptedKey && key.Headers["Proc-Type"] == "" {
 		return key.Bytes, nil

@@ -7,13 +7,14 @@ import (
 	"sync/atomic"
 )
 
-// Each connection reads its stores again, and a password costs many milliseconds by design.
+// Parsed stores are cached, because every connection rereads its stores and password-based key derivation is
+// deliberately slow.
 var (
 	lastKey          memo[tls.Certificate]
 	lastCertificates memo[[]*x509.Certificate]
 )
 
-// memo keeps the result for the last store that could be read.
+// memo caches the result for the last store that was parsed successfully.
 type memo[T any] struct{ last atomic.Pointer[memoEntry[T]] }
 
 type memoEntry[T any] struct {

@@ -17,7 +17,7 @@ func (s *Store) pkcs12Key() (tls.Certificate, error) {
 	if err != nil {
 		return tls.Certificate{}, pkcs12Error(err)
 	}
-	// Trusted certificates may stand before and after those of the key.
+	// Search for the key's certificate, since trusted certificates may come before or after it.
 	all := append([]*x509.Certificate{first}, others...)
 	leaf := first
 	for _, c := range all {
@@ -29,7 +29,7 @@ func (s *Store) pkcs12Key() (tls.Certificate, error) {
 	return tls.Certificate{PrivateKey: key, Certificate: chainOf(leaf, all)}, nil
 }
 
-// chainOf returns a certificate and those of its issuers, each once.
+// chainOf returns leaf followed by its issuers from all, without duplicates.
 func chainOf(leaf *x509.Certificate, all []*x509.Certificate) [][]byte {
 	chain := []*x509.Certificate{leaf}
 	var ders [][]byte
@@ -50,7 +50,7 @@ const maxChain = 10
 func (s *Store) pkcs12Trusted() (ders [][]byte, err error) {
 	certs, err := pkcs12.DecodeTrustStore(s.Data, s.passwordText())
 	if err != nil && !errors.Is(err, pkcs12.ErrIncorrectPassword) {
-		// The library takes only stores without a key for trust stores. This call checks the password, too.
+		// DecodeTrustStore rejects stores that contain a key. pkcs12Key also verifies the password.
 		if key, noKey := s.pkcs12Key(); noKey == nil {
 			return s.trustedBesideKey(key.Certificate[0])
 		}

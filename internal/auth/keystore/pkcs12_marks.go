@@ -12,9 +12,10 @@ import (
 	"slices"
 )
 
-// The library does not tell which certificates beside a key are marked as trusted. To trust them all would
-// include the issuers of the key, which Java does not trust. So this file reads the marks, from a store that the
-// library has checked. The structures are those of RFC 7292 and RFC 8018.
+// For a store that contains a key, the pkcs12 library does not report which certificates are marked as
+// trusted. Trusting all of them would include the key's issuers, which Java does not trust. This file
+// therefore parses the trust attributes itself, after the library has verified the store. The structures are
+// defined in RFC 7292 and RFC 8018.
 
 const (
 	oidData        = "1.2.840.113549.1.7.1"
@@ -26,7 +27,7 @@ const (
 
 var errOldEncryption = errors.New("it holds a key, and its encryption is too old for a trust store with a key")
 
-// typed is a content info, a certificate in a bag, or a bag.
+// typedContent is the ASN.1 shape shared by ContentInfo, SafeBag and CertBag.
 type typed struct {
 	Type       asn1.ObjectIdentifier
 	Content    asn1.RawValue  `asn1:"tag:0,explicit"`
@@ -38,7 +39,7 @@ type bagAttribute struct {
 	Values asn1.RawValue
 }
 
-// decoder keeps the first error of several steps.
+// decoder decodes ASN.1 values. After the first error, further calls do nothing.
 type decoder struct{ err error }
 
 func (d *decoder) decode(der []byte, into any) {
@@ -53,8 +54,8 @@ func (d *decoder) octets(t typed) (content []byte) {
 	return content
 }
 
-// trustedBesideKey returns the marked certificates of a store with a key, or if none is marked, all but the key's
-// own.
+// trustedBesideKey returns the certificates marked as trusted in a store that also holds a key. If none is
+// marked, it returns all except own, the key's certificate.
 func (s *Store) trustedBesideKey(own []byte) ([][]byte, error) {
 	var d decoder
 	var file struct {
@@ -98,8 +99,8 @@ func (s *Store) trustedBesideKey(own []byte) ([][]byte, error) {
 	return all, nil
 }
 
-// decrypt returns the content of an encrypted part, with its padding. It knows the defaults of keytool and openssl:
-// PBKDF2 with SHA-256, and AES.
+// decrypt returns the plaintext of an encrypted part, including padding. It supports the defaults of keytool
+// and openssl: PBKDF2 with SHA-256, and AES.
 func (d *decoder) decrypt(part typed, password string) []byte {
 	var encrypted struct {
 		Version int
@@ -113,7 +114,7 @@ func (d *decoder) decrypt(part typed, password string) []byte {
 	return d.decryptPBES2(encrypted.Info.Algorithm, encrypted.Info.Data, password)
 }
 
-// maxIterations is Java's limit for the derivation of a key.
+// maxIterations is Java's limit on key derivation iterations.
 const maxIterations = 5_000_000
 
 func (d *decoder) decryptPBES2(algorithm pkix.AlgorithmIdentifier, data []byte, password string) []byte {
@@ -144,7 +145,7 @@ func (d *decoder) decryptPBES2(algorithm pkix.AlgorithmIdentifier, data []byte, 
 		d.err = err
 		return nil
 	}
-	block, _ := aes.NewCipher(key) // the length is one of AES
+	block, _ := aes.NewCipher(key) // cannot fail: keyLength is a valid AES key size
 	plain := make([]byte, len(data))
 	cipher.NewCBCDecrypter(block, iv).CryptBlocks(plain, data)
 	return plain

@@ -1,4 +1,5 @@
-// Package sessions joins what the servers of an ensemble tell about connections, watches and ephemeral znodes.
+// Package sessions lists an ensemble's sessions by merging the connections, watches and ephemeral znodes that
+// each server reports.
 package sessions
 
 import (
@@ -21,14 +22,15 @@ type Session struct {
 	Watches    []string // nil if its server does not list them
 }
 
-// List is the sessions of an ensemble, by server and id.
+// List holds the sessions of an ensemble, sorted by server and ID.
 type List struct {
 	Sessions []Session
-	Notes    []string     // what the servers have not told
-	Unread   ops.Failures // znodes that may be ephemeral
+	Notes    []string     // describe the information that the servers did not provide
+	Unread   ops.Failures // znodes that could not be read and may be ephemeral
 }
 
-// Find asks all servers. If none lists the ephemeral znodes, it reads the tree.
+// Find queries all servers for their sessions. If no server answers dump, it scans the tree to find the
+// ephemeral znodes.
 func Find(ctx context.Context, cfg health.Config) (List, error) {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
@@ -48,7 +50,8 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 	return list, nil
 }
 
-// join returns the sessions in a picture, and the owners of further ephemeral znodes.
+// join merges the per-server data in p into a list of sessions. owned supplies additional ephemeral znodes by
+// session ID.
 func join(p *health.Picture, owned map[int64][]string) []Session {
 	all := make(map[int64]*Session)
 	sessionOf := func(id int64) *Session {
@@ -65,7 +68,7 @@ func join(p *health.Picture, owned map[int64][]string) []Session {
 		for id, h := range server.Holdings {
 			s := sessionOf(id)
 			s.Watches = append(s.Watches, h.Watches...)
-			if len(s.Ephemerals) == 0 { // each server lists those of the whole ensemble
+			if len(s.Ephemerals) == 0 { // take one list only: every server lists all ephemerals in the ensemble
 				s.Ephemerals = append(s.Ephemerals, h.Ephemerals...)
 			}
 		}
@@ -97,8 +100,8 @@ func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
 	}
 }
 
-// NoneServes returns an error if no server serves clients. It prefers "no quorum" to "down", which explains
-// less.
+// CheckAnyServing returns an error if no server is serving clients. If the servers failed differently, it
+// prefers "no quorum" as the most informative cause.
 func NoneServes(s *health.Sample) error {
 	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
 		return nil
@@ -107,14 +110,14 @@ func NoneServes(s *health.Sample) error {
 	return &ops.Error{Op: "connect", Path: x.Address, Err: fmt.Errorf("%w: %w", ops.ErrNoServer, x.Err)}
 }
 
-// readEphemerals reads the tree, and returns its ephemeral znodes by their owners.
+// readEphemerals scans the tree and returns its ephemeral znodes by owner session.
 func readEphemerals(ctx context.Context, cfg ops.Config, unread *ops.Failures) (map[int64][]string, error) {
 	cfg.Chroot = "" // servers list absolute paths, and sessions hold znodes outside the chroot, too
 	conn, err := ops.Dial(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = conn.Close() }() // it holds nothing
+	defer func() { _ = conn.Close() }() // the session owns no znodes, so a close error is harmless
 	owned := make(map[int64][]string)
 	for v, err := range conn.Scan(ctx, "/", ops.ScanOptions{Stat: true}) {
 		if err == nil && v.Err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// unanswered returns why a server has not answered a word, or "".
+// unansweredReason returns why a server did not answer a four-letter word, or "" if no failure was recorded.
 func unanswered(x *health.Server, word string) string {
 	i := slices.IndexFunc(x.Unseen, func(u health.Unseen) bool { return u.What == word })
 	if i < 0 {
@@ -17,7 +17,7 @@ func unanswered(x *health.Server, word string) string {
 	return x.Unseen[i].Why
 }
 
-// NotAnswering returns the addresses of the servers that serve and have not answered a word.
+// NotAnswering returns the addresses of the servers that are serving but did not answer a four-letter word.
 func NotAnswering(p *health.Picture, word string) []string {
 	var all []string
 	for _, x := range p.Servers {
@@ -28,13 +28,13 @@ func NotAnswering(p *health.Picture, word string) []string {
 	return all
 }
 
-// NoneAnswers reports whether no server has answered a word.
+// NoneAnswers reports whether no server answered a four-letter word.
 func NoneAnswers(p *health.Picture, word string) bool {
 	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unanswered(&x, word) == "" })
 }
 
-// ClientNotes says what a list of clients lacks. clients is a picture with their connections, and holders one
-// with their watches.
+// ClientNotes returns notes about the information missing from a client list. clients is the sample that
+// lists connections, and holders is the sample that lists watches.
 func ClientNotes(clients, holders *health.Picture) []string {
 	notes := clients.Gaps()
 	for _, x := range clients.Servers {

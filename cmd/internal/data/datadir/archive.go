@@ -19,13 +19,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// The limits of an archive. Servers pad each log with up to 64 MiB of zeros, which take no room here.
+// Limits for unpacking an archive. Servers pad each log with up to 64 MiB of zeros. Padding is stored as
+// holes in a sparse file, so it has separate limits.
 const (
 	maxEntries      = 100_000
-	maxNameBytes    = 8 << 20 // of all the files of servers
-	maxGrowth       = 100     // of what is not padding, by unpacking
+	maxNameBytes    = 8 << 20 // total length of the data files' names
+	maxGrowth       = 100     // ratio of unpacked size to archive size, not counting padding
 	minUnpacked     = 256 << 20
-	maxPadding      = 1 << 30 // of one file
+	maxPadding      = 1 << 30 // per file
 	maxTotalPadding = 32 << 30
 )
 
@@ -34,14 +35,15 @@ func isArchive(file io.ReaderAt) bool {
 	const magic, magicAt = "ustar", 257
 	var start [magicAt + len(magic)]byte
 	in, _ := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
-	_, _ = io.ReadFull(in, start[:]) // a shorter file has no magic
+	_, _ = io.ReadFull(in, start[:]) // a short read fails the comparison below
 	return string(start[magicAt:]) == magic
 }
 
-// otherPacker returns the program that has packed a file in a format that is not read here, or "".
+// unsupportedArchiveFormat returns the name of the file's format if it is a known but unsupported archive
+// format, such as zip. Otherwise it returns "".
 func otherPacker(file io.ReaderAt) string {
 	var start [6]byte
-	_, _ = file.ReadAt(start[:], 0) // a shorter file has no magic
+	_, _ = file.ReadAt(start[:], 0) // a short read fails the comparison below
 	for magic, packer := range map[string]string{
 		"PK\x03\x04": "zip", "\xfd7zXZ\x00": "xz", "\x28\xb5\x2f\xfd": "zstd", "BZh": "bzip2", "7z\xbc\xaf\x27\x1c": "7z",
 	} {
@@ -52,14 +54,15 @@ func otherPacker(file io.ReaderAt) string {
 	return ""
 }
 
-// unpacker copies the files of servers into one temporary file, so that no name in an archive reaches the disk.
+// unpacker copies the ZooKeeper data files in an archive into a single temporary file, the spool. Names from
+// the archive are therefore never used to create files.
 type unpacker struct {
 	name    string
 	spool   *os.File
-	end     int64 // of the spool
+	end     int64 // current size of the spool
 	room    int64
 	padding int64
-	names   int // bytes
+	names   int // total length of the stored files' names
 	buffer  []byte
 	folders map[string]*Dir
 }
@@ -76,7 +79,7 @@ func openArchive(ctx context.Context, name string, file *os.File, size int64) (*
 		d, err = u.dir()
 	}
 	if err != nil {
-		_ = spool.Close() // nothing of it is needed
+		_ = spool.Close() // the spool is being discarded
 		return nil, archiveError(ctx, err)
 	}
 	d.spool = spool
@@ -95,24 +98,24 @@ func archiveError(ctx context.Context, err error) error {
 }
 
 func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
-	counted := &io.LimitedReader{R: in, N: math.MaxInt64} // N falls by what is read
+	counted := &io.LimitedReader{R: in, N: math.MaxInt64} // used only to count the bytes read
 	archive := tar.NewReader(counted)
 	for range maxEntries {
 		const blockBytes = 512
 		before := counted.N
 		h, err := archive.Next()
 		switch {
-		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes: // the library takes a cut between files for the end
+		case errors.Is(err, io.EOF) && before-counted.N < 2*blockBytes: // no end marker: archive/tar reports truncation between files as a clean EOF
 			return io.ErrUnexpectedEOF
 		case errors.Is(err, io.EOF):
-			_, err = io.Copy(io.Discard, io.LimitReader(in, minUnpacked)) // gzip has its checksum at the end
+			_, err = io.Copy(io.Discard, io.LimitReader(in, minUnpacked)) // read on to verify gzip's trailing checksum
 			return err
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
 			return errtext.New(ErrData, "the archive has the path %.200q, which leads out of its folder", h.Name)
 		}
-		u.room -= before - counted.N // long names can be large, too
+		u.room -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {
 			return err
 		}
@@ -150,7 +153,8 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	return nil
 }
 
-// copy reads a file of the archive. If it is stored, its zeros become holes of the spool.
+// copy consumes one file from the archive and enforces the size limits. If store is true, it appends the file
+// to the spool, leaving holes for all-zero chunks.
 func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) error {
 	for zeros := int64(0); ctx.Err() == nil; {
 		n, err := readChunk(content, u.buffer)
@@ -180,7 +184,8 @@ func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) erro
 	return context.Cause(ctx)
 }
 
-// readChunk is io.ReadFull that tells the end of r from a cut in it.
+// readChunk is like io.ReadFull but returns r's error unchanged, so that the caller can distinguish io.EOF
+// from truncated input.
 func readChunk(r io.Reader, b []byte) (n int, err error) {
 	for n < len(b) && err == nil {
 		var more int
@@ -190,7 +195,7 @@ func readChunk(r io.Reader, b []byte) (n int, err error) {
 	return n, err
 }
 
-// dir returns the data of the one server in the archive.
+// dir returns the data directory in the archive. The archive must hold the files of exactly one server.
 func (u *unpacker) dir() (*Dir, error) {
 	var parts, regular []*Dir
 	for _, folder := range slices.Sorted(maps.Keys(u.folders)) {

@@ -12,22 +12,22 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Change is what a transaction has done to one znode, or a transaction that changes none. Its bytes are valid
-// until the next Change.
+// Change is a transaction's effect on one znode, or a transaction that affects no znode. Its byte slices are
+// valid only until the next Change is yielded.
 type Change struct {
 	Zxid, Session, Millis int64
 
 	Op   wire.Op // for a create, one of create, createContainer and createTTL
-	Part wire.Op // the transaction if it can have several changes: multi or closeSession
+	Part wire.Op // the enclosing multi or closeSession transaction, if any
 	Path []byte
 
-	Data      []byte // nil is null, or no write of data
-	Version   int32  // after a write of data or ACL
+	Data      []byte // nil if the data is null or the change writes no data
+	Version   int32  // new version after setData or setACL
 	Ephemeral bool
 	TTL       int64     // in milliseconds
-	Timeout   int32     // of a new session, in milliseconds
-	Failure   wire.Code // why the transaction has changed nothing
-	Subtree   *Deletion // in a folded [Listing]: the change stands for all these deletes
+	Timeout   int32     // session timeout of a createSession, in milliseconds
+	Failure   wire.Code // error code of a failed transaction
+	Subtree   *Deletion // set if a [Listing] collapsed a recursive delete into this change
 
 	acl []byte
 }
@@ -37,10 +37,10 @@ func (c *Change) ACL() []wire.ACL { return decodeACL(c.acl) }
 
 // Filter selects changes. Zero fields select all.
 type Filter struct {
-	Path         string        // with all below it
-	Pattern      *pattern.Path // more subtrees; may be nil
+	Path         string        // selects this znode and its descendants
+	Pattern      *pattern.Path // selects additional subtrees; may be nil
 	Session      int64
-	Since, Until Point // both included
+	Since, Until Point // inclusive bounds
 }
 
 func (f Filter) pathTest() func(path []byte) bool {
@@ -51,8 +51,8 @@ func (f Filter) pathTest() func(path []byte) bool {
 	return func(path []byte) bool { return len(path) > 0 && (literal(path) || f.Pattern.Covers(string(path))) }
 }
 
-// Changes yields what the logs have. It continues after a [*Damage], which it yields if that is within the
-// time of the filter. Any other error ends it.
+// Changes yields the logged changes that match f. Damage within the filter's time range is yielded as a
+// [*Damage] error, and iteration continues. Any other error stops the iteration.
 func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 	return func(yield func(*Change, error) bool) {
 		switch {
@@ -74,14 +74,15 @@ type lister struct {
 	yield  func(*Change, error) bool
 	change Change
 
-	// The ephemeral znodes of servers before 3.6, which do not list them when a session ends.
+	// Ephemeral znodes, by path and by session. They are tracked because servers before 3.6 do not list them
+	// in the closeSession transaction.
 	owners map[string]int64
 	owned  map[int64]map[string]bool
 }
 
 func (l *lister) list(ctx context.Context, d *Dir) {
 	var prev int64
-	var damage []*Damage // since prev
+	var damage []*Damage // damage found since the transaction prev
 	report := func() bool {
 		return !slices.ContainsFunc(damage, func(bad *Damage) bool { return !l.yield(nil, bad) })
 	}
@@ -119,7 +120,8 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 	report()
 }
 
-// followEphemerals adds the deletions to the end of a session, as far as the logs have the creates.
+// trackEphemerals records the owners of ephemeral znodes, and adds the implied deletes to a closeSession
+// transaction. It only knows the znodes whose creation it has seen.
 func (l *lister) followEphemerals(t *txn) {
 	if t.op == wire.OpCloseSession && len(t.steps) == 0 {
 		for _, path := range slices.Sorted(maps.Keys(l.owned[t.session])) {
@@ -144,7 +146,7 @@ func (l *lister) followEphemerals(t *txn) {
 	}
 }
 
-// show yields the changes of a transaction, and reports whether yield wants more.
+// emit yields the changes of a transaction, and reports whether to continue.
 func (l *lister) show(t *txn) bool {
 	if l.Session != 0 && t.session != l.Session {
 		return true

@@ -18,7 +18,7 @@ const (
 	Fatal   Severity = "fatal"   // the server does not start
 	Loss    Severity = "loss"    // it starts with a wrong or older tree
 	Warning Severity = "warning" // it starts, but a file is damaged
-	Info    Severity = "info"    // normal operation or a crash leaves this
+	Info    Severity = "info"    // a harmless leftover of normal operation or a crash
 )
 
 // Finding is something wrong in the files.
@@ -28,22 +28,22 @@ type Finding struct {
 	Offset   int64    `json:"offset"`
 	Problem  string   `json:"problem"`
 	Remedy   string   `json:"remedy"`
-	Command  string   `json:"command,omitempty"` // carries the remedy out in sh, if that loses nothing
+	Command  string   `json:"command,omitempty"` // sh command that applies the remedy; set only if it loses no data
 }
 
-// Report says what Apache ZooKeeper 3.9 would make of the files.
+// Report predicts what would happen if Apache ZooKeeper 3.9 started from the files.
 type Report struct {
-	At       Point  // of the tree that the server would have
-	Snapshot string // from which it would start
-	DataDir  string // that the server needs, if the user has named a folder above it
+	At       Point  // last transaction that the server would recover
+	Snapshot string // snapshot that the server would start from
+	DataDir  string // required dataDir setting, if the user specified a parent directory
 	Znodes   int
 	Replayed int // transactions after the snapshot
-	Digests  int // of those that match the tree
+	Digests  int // replayed transactions whose digest matches the tree
 
-	Snapshots, Logs, Transactions int // that were read
+	Snapshots, Logs, Transactions int // totals read
 
 	Findings []Finding
-	Spare    []File // which can be deleted; none unless the report is sound
+	Spare    []File // files that can be deleted; empty unless the report is healthy
 	OneFile  bool   // only the checksums of one file were verified
 }
 
@@ -55,7 +55,7 @@ func (r *Report) Has(severities ...Severity) bool {
 // Sound reports whether the server starts with all its data, and no file is damaged.
 func (r *Report) Sound() bool { return !r.Has(Fatal, Loss, Warning) }
 
-// keptSnapshots is the least autopurge.snapRetainCount.
+// keptSnapshots is the minimum value of autopurge.snapRetainCount.
 const keptSnapshots = 3
 
 type checker struct {
@@ -65,11 +65,11 @@ type checker struct {
 	intact []snapshot // oldest first
 	replay *replay
 
-	lacksData bool // the content of the files gives no tree, or a wrong one
+	lacksData bool // replaying the files yields no tree, or an incorrect tree
 }
 
 func (c *checker) add(f Finding) {
-	if c.spool != nil { // no command reaches into an archive
+	if c.spool != nil { // shell commands cannot repair files inside an archive
 		f.Command = ""
 	}
 	c.Findings = append(c.Findings, f)
@@ -83,7 +83,7 @@ func (c *checker) addDamage(s Severity, bad *Damage, effect string, r remedy) {
 	c.add(Finding{Severity: s, File: bad.File, Offset: bad.Offset, Problem: bad.Text + effect, Remedy: r.text, Command: r.command})
 }
 
-// Check reads all files.
+// Check verifies all snapshots, logs and epoch files, and reports the problems found.
 func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
 		return nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders)
@@ -118,7 +118,8 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	return &c.Report, nil
 }
 
-// checkContent reads the snapshots and replays the logs, wherever they lie.
+// checkContent reads the snapshots and replays the logs, without checking that they are in the right
+// directories.
 func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	c := &checker{Dir: d, Report: Report{Snapshots: len(d.snapshots), Logs: len(d.logs), OneFile: d.single()}}
 	if err := c.checkSnapshots(ctx); err != nil {
@@ -141,7 +142,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 		return nil, err
 	}
 	c.At = c.replay.at
-	c.At.Zxid = max(c.At.Zxid, 0) // a renamed snapshot has none
+	c.At.Zxid = max(c.At.Zxid, 0) // the zxid is -1 if the snapshot's file name contains none
 	c.Snapshot = base.Path
 	c.Znodes = len(c.replay.znodes)
 	if !d.single() {
@@ -196,12 +197,12 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 	return nil
 }
 
-// checkTree looks at the result of the replay.
+// checkTree reports digest mismatches from the replay, and transactions missing at the end of the logs.
 func (c *checker) checkTree() {
 	r := c.replay
 	c.Replayed = r.applied
 	c.Digests = r.matched
-	if c.Has(Fatal, Loss) { // the cause is known
+	if c.Has(Fatal, Loss) { // an earlier finding already explains any mismatch
 		return
 	}
 	if r.firstMismatch != nil {

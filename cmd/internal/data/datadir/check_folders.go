@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// checkFolders finds files in the wrong one of two folders.
+// checkDirs reports logs in the dataDir and snapshots in the dataLogDir, if the two directories differ.
 func (c *checker) checkFolders() {
 	for _, group := range []struct {
 		kind   Kind
@@ -34,7 +34,8 @@ func (c *checker) checkFolders() {
 	}
 }
 
-// checkOwners finds what root has restored or created. It takes the owner of the folders for the server's user.
+// checkOwners reports files that the server cannot access, typically because root restored or created them.
+// It assumes that the server runs as the owner of the directory.
 func (c *checker) checkOwners() {
 	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		user := max(ownerOf(folder), 0)
@@ -59,7 +60,8 @@ func ownerOf(path string) int {
 	return -1
 }
 
-// keepsOut reports whether a user cannot read a file or write to a version-2, whatever its groups are.
+// deniesAccess reports whether user is unable to read the file, or write to the version-2 directory, at path,
+// regardless of group membership.
 func keepsOut(path string, user int) bool {
 	info, err := os.Stat(path)
 	if err != nil || ownerOf(path) == user {
@@ -71,7 +73,8 @@ func keepsOut(path string, user int) bool {
 	return info.Mode().Perm()&0o044 == 0
 }
 
-// checkNames finds files that an operator has probably meant to put aside.
+// checkNames reports files with a suffix such as .bak. The operator probably meant to disable them, but the
+// server still reads them.
 func (c *checker) checkNames() {
 	for _, f := range slices.Concat(c.snapshots, c.logs) {
 		if f.renamed() && !slices.ContainsFunc(c.Findings, func(found Finding) bool { return found.File == f.Path && found.Command != "" }) {
@@ -81,8 +84,8 @@ func (c *checker) checkNames() {
 	}
 }
 
-// nameForContent returns the name that makes a server read a snapshot with this compression, which is "" or a
-// suffix. Servers go by the name.
+// nameForContent returns path with the suffix that matches the snapshot's actual compression ("", ".gz" or
+// ".snappy"). Servers choose the decompressor by file name.
 func nameForContent(path, compression string) string {
 	suffix := filepath.Ext(path)
 	if suffix != gzipSuffix && suffix != snappySuffix {

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// checkIgnored finds data where the server does not look for it.
+// checkIgnored reports data files in directories that the server does not read.
 func (c *checker) checkIgnored(ctx context.Context) error {
 	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		switch {
@@ -31,7 +31,7 @@ func (c *checker) checkIgnored(ctx context.Context) error {
 	return nil
 }
 
-// moveData moves the files of a server to a folder that has none.
+// moveData returns a remedy that moves all data files to a directory without data.
 func moveData(from, to string) remedy {
 	var words []string
 	for _, name := range []string{"snapshot.*", "log.*", "*Epoch"} {
@@ -42,7 +42,8 @@ func moveData(from, to string) remedy {
 	return remedy{"move the files to " + to, moveInto(to, words...)}
 }
 
-// checkNeighbours finds other data beside and inside a version-2, such as a backup that was unpacked there.
+// checkNeighbours looks for more data files next to and inside a version-2 directory, such as a backup
+// unpacked there.
 func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
 	candidates := []string{filepath.Dir(folder)}
 	for _, path := range entryPaths(filepath.Dir(folder), folder) {
@@ -63,10 +64,11 @@ func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
 	return nil
 }
 
-// checkNeighbour tells files that the server needs from other data, and from an older copy.
+// checkNeighbour reports the files in other as misplaced files that the server needs, as an older copy, or as
+// different data.
 func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir) error {
 	path := other.dataDir
-	span, err := other.Span(ctx) // the name of a log is only its first zxid
+	span, err := other.Span(ctx) // read the logs, since a file name gives only the first zxid
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -89,7 +91,7 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 	switch {
 	case len(other.snapshots) == 0:
 		c.addAt(Warning, path, problem, remedy{text: listIgnored.With(hints.File(other.logs[len(other.logs)-1].Path))})
-	case path == filepath.Dir(folder): // as a location, it would mean its version-2
+	case path == filepath.Dir(folder): // disk:PATH would resolve to version-2, so the files must move before a diff
 		apart := moveData(path, filepath.Join(path, "ignored"))
 		apart.text += " and check again, to compare them with the server's"
 		c.addAt(Warning, path, problem, apart)
@@ -99,7 +101,8 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 	return nil
 }
 
-// checkMisplaced reports the files of other if a replay with them shows that they belong to the server's own.
+// checkMisplaced replays the server's files together with those in other. If that recovers more data, it adds
+// a finding and returns true.
 func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, err error) {
 	whole := *c.Dir
 	kind, files, to := Log, other.logs, c.logDir

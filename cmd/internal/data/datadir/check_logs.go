@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// maxFindingsPerLog keeps the report short if a disk has spoilt a log in many places.
+// maxFindingsPerLog keeps the report short if a log is corrupt in many places.
 const maxFindingsPerLog = 3
 
 // logCheck reads all logs, and replays those records that a starting server would.
@@ -17,13 +17,13 @@ type logCheck struct {
 	*checker
 
 	prev        int64          // the last zxid that was read
-	possibleGap *Damage        // since prev
+	possibleGap *Damage        // first damage since prev that may hide transactions
 	damaged     map[string]int // the number of damaged places, by file
-	fatalAt     []int          // the findings about the current log that advise to cut it
+	fatalAt     []int          // indexes of the findings that suggest truncating the current log
 
 	hidden *Damage // where the server stops reading the current log
-	lost   int     // the intact records after it that the snapshot lacks
-	kept   int64   // the last zxid before it
+	lost   int     // intact records after stopsAt that the snapshot does not cover
+	kept   int64   // last zxid applied before stopsAt
 }
 
 func (c *checker) checkLogs(ctx context.Context) error {
@@ -68,7 +68,7 @@ func (l *logCheck) record(t *txn) {
 
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if (l.possibleGap != nil && l.possibleGap.harm != cut) || (l.prev == 0 && base.Path == "") { // it is reported, or nothing comes before
+	if (l.possibleGap != nil && l.possibleGap.harm != cut) || (l.prev == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
 		return
 	}
 	if t.zxid > base.Zxid {
@@ -104,7 +104,7 @@ func (l *logCheck) damage(bad *Damage) {
 	base := l.replay.base
 	opened := l.logsAfter(base.Zxid)
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
-	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot has all of this log
+	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot covers this whole log
 	switch {
 	case bad.harm == torn && bad.Offset == 0:
 		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAside(bad.File, "; it has no transaction"))
@@ -135,7 +135,9 @@ func (l *logCheck) damage(bad *Damage) {
 	}
 }
 
-// softenRemedies replaces the advice to cut a log, if the snapshot has all that the damage before t may hide.
+// preferLosslessFix handles t, the first intact record after damage. If the snapshot covers everything before
+// t, the damaged part is not needed. The suggestion to truncate the log is then replaced with one to drop its
+// beginning.
 func (l *logCheck) softenRemedies(t *txn) {
 	if len(l.fatalAt) == 0 {
 		return
@@ -162,7 +164,8 @@ func cutAt(bad *Damage) string {
 	return cutLog.With(bad.Offset, hints.File(bad.File))
 }
 
-// reportHidden reports the place where the server stops reading a log, now that the rest is counted.
+// reportSkipped adds the finding for l.stopsAt, if any. It is called at the end of a log, once the skipped
+// records have been counted.
 func (l *logCheck) reportHidden() {
 	switch {
 	case l.hidden == nil:

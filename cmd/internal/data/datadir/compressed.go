@@ -25,7 +25,8 @@ const (
 
 var errSnappy = errors.New("a block of snappy is damaged")
 
-// decompress returns the content of a plain, gz or snappy file, and the suffix that stands for its compression.
+// decompress detects whether file is plain, gzip or snappy. It returns the decompressed content and the file
+// name suffix for that compression.
 func decompress(file io.Reader) (content io.Reader, suffix string) {
 	in := bufio.NewReader(file)
 	start, _ := in.Peek(snappyHeaderBytes) // the next read reports an error
@@ -36,14 +37,14 @@ func decompress(file io.Reader) (content io.Reader, suffix string) {
 			return unzipped, gzipSuffix
 		}
 	case bytes.HasPrefix(start, []byte("\x82SNAPPY\x00")):
-		_, _ = in.Discard(len(start)) // they are buffered
+		_, _ = in.Discard(len(start)) // cannot fail after Peek
 		return &snappyReader{in: in}, snappySuffix
 	}
 	return in, ""
 }
 
-// snappyReader reads the framing of Java's snappy library, which is not the standard one: each raw block
-// follows its length.
+// snappyReader reads the non-standard framing of Java's snappy library: a sequence of length-prefixed raw
+// blocks.
 type snappyReader struct {
 	in                  io.Reader
 	packed, block, rest []byte
@@ -84,7 +85,7 @@ func (r *snappyReader) nextBlock() error {
 	return nil
 }
 
-// resized returns n bytes with any content, in the memory of b if that is enough.
+// resized returns a slice of length n with unspecified content, reusing b if its capacity is sufficient.
 func resized(b []byte, n int) []byte {
 	if cap(b) < n {
 		return make([]byte, n)
@@ -92,7 +93,7 @@ func resized(b []byte, n int) []byte {
 	return b[:n]
 }
 
-// unexpected is for a read in the middle of a record.
+// noEOF converts io.EOF to io.ErrUnexpectedEOF, for reads in the middle of a record.
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF

@@ -15,13 +15,13 @@ import (
 
 const maxConfigBytes = 1 << 20
 
-// openConfig opens the folders that a zoo.cfg names.
+// openConfig opens the dataDir and dataLogDir configured in a zoo.cfg.
 func openConfig(name string) (*Dir, error) {
 	text, err := plaintext.ReadFile(name, maxConfigBytes)
 	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
 		return nil, err
 	}
-	properties, _ := zoocfg.Properties(string(text)) // a foreign file has no dataDir
+	properties, _ := zoocfg.Properties(string(text)) // a file that is not a zoo.cfg fails the dataDir check below
 	values := make(map[string]string)
 	for _, p := range properties {
 		values[p.Key] = strings.TrimSpace(p.Value)
@@ -39,8 +39,8 @@ func openConfig(name string) (*Dir, error) {
 	return d, nil
 }
 
-// findRelativeDir finds a relative folder of a zoo.cfg. It starts at the server's working directory, which is
-// unknown: usually that of the file, or the one above conf.
+// findRelativeDir resolves a relative directory from a zoo.cfg. The server's working directory is unknown, so
+// it tries the usual candidates: the directory of zoo.cfg, and its parent.
 func findRelativeDir(config, folder string) string {
 	if filepath.IsAbs(folder) {
 		return folder

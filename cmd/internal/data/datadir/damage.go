@@ -7,29 +7,29 @@ import (
 	"slices"
 )
 
-// damageSeverity classifies damage by what a server does when it meets it.
+// damageKind classifies damage by how a server reacts to it.
 type damageSeverity int
 
 const (
 	torn     damageSeverity = iota // a write was interrupted, or is under way; no intact record follows
-	cut                            // the file ends too early; the server takes that for the end
+	cut                            // the file ends too early; the server treats that as a normal end
 	hiding                         // the server silently skips the rest of the log
-	corrupt                        // the server does not start from this log, and skips this snapshot
+	corrupt                        // in a log, the server fails to start; a snapshot is skipped
 	overlong                       // an intact record exceeds the default jute.maxbuffer
 	gap                            // transactions are missing; the server does not notice
 )
 
-// Damage is a place where a file is not as a server writes it. It is an [ErrData].
+// Damage describes corrupt or missing data at a position in a file. It wraps [ErrData].
 type Damage struct {
 	File   string
-	Offset int64 // in a compressed file, of the content
+	Offset int64 // offset in the uncompressed content
 	Text   string
 
 	harm   damageSeverity
 	last   bool // the file is the newest log
 	atEOF  bool // the file ends within its header or a record
 	zipped bool // the whole log is compressed
-	length int  // of an overlong record
+	length int  // record length, if kind is overlong
 }
 
 func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
@@ -42,8 +42,9 @@ func epochOf(zxid int64) int64 { return zxid >> 32 }
 
 func counterOf(zxid int64) int64 { return zxid & (1<<32 - 1) }
 
-// gapBefore returns the damage if transactions are missing between the zxid prev and t, or else nil. The
-// logs do not say where an epoch ends, but a file may show that it went on.
+// gapBefore returns a Damage if transactions are missing between the zxid prev and t, and nil otherwise. Logs
+// do not mark the end of an epoch, so a jump to the start of a new epoch is accepted unless another file
+// shows a transaction in between.
 func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 	if t.zxid == prev+1 {
 		return nil
@@ -66,8 +67,9 @@ func (d *Dir) gapAtEnd(last int64) *Damage {
 	return &Damage{File: f.Path, Text: fmt.Sprintf("the transactions between %#x and %#x are missing in the logs", last, f.Zxid), harm: gap}
 }
 
-// snapshotAhead returns a snapshot that shows a transaction between two zxids. One that a leader has sent right
-// after its election is named like the new epoch, so only its znodes tell how far the old epoch went.
+// snapshotAhead returns a snapshot proving that there was a transaction between the zxids prev and next. The
+// file name is usually enough. But a snapshot sent by a newly elected leader is named after the new epoch, so
+// only the zxids in its znodes show where the old epoch ended.
 func (d *Dir) snapshotAhead(prev, next int64) (File, bool) {
 	for _, f := range d.snapshots {
 		if prev < f.Zxid && f.Zxid < next && (counterOf(f.Zxid) != 0 || d.lastChangeBefore(f) > prev) {
@@ -82,11 +84,12 @@ func (d *Dir) lastChangeBefore(f File) int64 {
 		d.lastBeforeEpoch = make(map[File]int64)
 	}
 	if _, known := d.lastBeforeEpoch[f]; !known {
-		s, _ := readSnapshot(context.Background(), f, nil) // it is one quick pass, and a damaged file shows nothing
+		s, _ := readSnapshot(context.Background(), f, nil) // quick enough to need no cancellation; a damaged file yields 0
 		d.lastBeforeEpoch[f] = s.lastBefore
 	}
 	return d.lastBeforeEpoch[f]
 }
 
-// endsLogs reports whether the newest log just ends here. A crash or a full disk can leave it so.
+// atEndOfLogs reports whether the damage is a truncation of the newest log, which a crash or a full disk can
+// cause.
 func (d *Damage) endsLogs() bool { return d.last && d.atEOF }

@@ -16,8 +16,8 @@ import (
 // maxDeletePause is the longest time between two deletes of one recursive delete, in milliseconds.
 const maxDeletePause = 60_000
 
-// Deletion is a series of deletes by one session at a path and below it. No client deletes a subtree at once:
-// each deletes the children first, one by one or in batches.
+// Deletion is a series of deletes by one session within the subtree at Path. ZooKeeper has no recursive
+// delete, so clients delete the children first, one by one or in batches.
 type Deletion struct {
 	Path        string
 	Session     int64
@@ -46,15 +46,17 @@ func (d *Deletion) add(part Deletion) {
 
 func (c *Change) point() Point { return Point{Zxid: c.Zxid, Time: time.UnixMilli(c.Millis)} }
 
-// isClientDelete is false for what servers delete: containers, and the ephemeral znodes of an ended session.
+// isClientDelete reports whether c is a delete requested by a client, as opposed to the server's cleanup of
+// containers and ephemeral znodes.
 func (c *Change) isClientDelete() bool { return c.Op == wire.OpDelete && c.Part != wire.OpCloseSession }
 
 func (c *Change) deletion() Deletion {
 	return Deletion{Path: string(c.Path), Session: c.Session, First: c.point(), Last: c.point(), Znodes: 1}
 }
 
-// deleteRuns divides changes into runs: the deletes of one session, up to a pause or another write of that session.
-// T is what is kept of a run.
+// deleteRuns groups changes into runs of consecutive deletes by one session. A run ends after maxDeletePause,
+// or when the session makes another kind of write. T is the state kept per run, which is passed to end when
+// the run ends.
 type deleteRuns[T any] struct {
 	end func(*T)
 
@@ -69,11 +71,11 @@ type deleteRun[T any] struct {
 
 // runOf returns the run that a change belongs to, or nil.
 func (r *deleteRuns[T]) runOf(c *Change) *T {
-	if c.Millis-r.sweptAt > maxDeletePause { // most sessions never write again
+	if c.Millis-r.sweptAt > maxDeletePause { // expire idle runs, since most sessions never write again
 		r.sweptAt = c.Millis
 		r.endWhere(func(run *deleteRun[T]) bool { return c.Millis-run.millis > maxDeletePause })
 	}
-	if c.Path == nil { // a failed write, after which clients list the children again
+	if c.Path == nil { // a failed write does not end the run: clients re-list the children and retry
 		return nil
 	}
 	run := r.open[c.Session]
@@ -107,37 +109,38 @@ func (r *deleteRuns[T]) endWhere(over func(*deleteRun[T]) bool) {
 
 func (r *deleteRuns[T]) endAll() { r.endWhere(func(*deleteRun[T]) bool { return true }) }
 
-// deletionSearch is what the logs tell about the deletes in one subtree.
+// deletionSearch holds the candidates that findDeletion has seen so far.
 type deletionSearch struct {
-	ofRoot  Deletion   // the last one that has deleted the root
-	largest partialRun // of those after it, which have left the root
-	former  Deletion   // the largest one that has deleted the root before ofRoot
-	recent  []Deletion // that ended shortly before the last one did
+	ofRoot  Deletion   // latest run that deleted the subtree's root
+	largest partialRun // largest run after ofRoot that left the root in place
+	former  Deletion   // largest run before ofRoot that also deleted the root
+	recent  []Deletion // most recently ended partial runs
 
-	beforeRoot, beforeLargest Deletion // the sums of the recent ones when those two were found
+	beforeRoot, beforeLargest Deletion // totals of the runs shortly before ofRoot and largest
 }
 
 // partialRun is a run of deletes that has not reached the root.
 type partialRun struct {
 	Deletion
 
-	createdBefore int // the znodes that the subtree had got when the run began
-	loss          int // its deletes less the creates meanwhile: a queue's consumer deletes much, and nothing is lost
+	createdBefore int // number of creates seen in the subtree before the run began
+	loss          int // deletes minus concurrent creates, so a queue consumer does not look like data loss
 }
 
 func (r partialRun) exceeds(other partialRun) bool {
 	return other.Znodes == 0 || r.loss > other.loss || (r.loss == other.loss && r.Last.Zxid > other.Last.Zxid)
 }
 
-// findDeletion returns the last deletion of the znode at root, or a later and larger one below it: a recursive
-// delete may have been interrupted. notes say why the subtree may have lost znodes before.
+// findDeletion returns the last deletion of the znode at root. Because a recursive delete may have been
+// interrupted, it prefers a later and larger deletion below root. notes describe other deletions that the
+// user may have meant.
 func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found Deletion, notes []string, err error) {
 	var s deletionSearch
 	var firstChange int64
 	created := 0
 	runs := deleteRuns[partialRun]{end: s.addPartial}
 	for c, err := range d.Changes(ctx, Filter{Path: root, Until: until}) {
-		if _, damaged := errors.AsType[*Damage](err); damaged { // the replay refuses what matters of it
+		if _, damaged := errors.AsType[*Damage](err); damaged { // the replay rejects any damage that affects the result
 			continue
 		} else if err != nil {
 			return found, nil, err
@@ -170,7 +173,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 	if found.Znodes == 0 || s.largest.loss > found.Znodes {
 		found, earlier, rival = s.largest.Deletion, s.beforeLargest, s.ofRoot
 	}
-	// Only the user knows which one is meant.
+	// Mention the other candidates, since only the user knows which deletion is meant.
 	if s.former.Znodes > found.Znodes {
 		notes = append(notes, fmt.Sprintf("earlier, %v; --at %v reads the subtree before that", s.former, s.former.Before()))
 	}
@@ -187,10 +190,10 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 	return found, notes, nil
 }
 
-// recentWindow is how long before a deletion an earlier attempt at it is looked for.
+// recentWindow is how far back to look for earlier attempts at the same deletion.
 const recentWindow = 10 * time.Minute
 
-// maxRecent bounds the work for a queue, whose consumers delete all the time.
+// maxRecent limits the length of deletionSearch.recent, since queue consumers delete constantly.
 const maxRecent = 256
 
 func (s *deletionSearch) addPartial(run *partialRun) {
@@ -212,11 +215,11 @@ func (s *deletionSearch) sumBefore(d Deletion) (sum Deletion) {
 	return sum
 }
 
-// Absent is an [ops.ErrNoNode] of a replayed tree.
+// NotFoundError reports that a znode does not exist in the replayed tree. It wraps [ops.ErrNoNode].
 type Absent struct {
 	Path     string
 	At       Point
-	Deletion *Deletion // nil if the logs have none
+	Deletion *Deletion // how the znode was deleted; nil if that is not in the logs
 }
 
 func (e *Absent) Error() string { return fmt.Sprintf("there is no znode %s at %v", e.Path, e.At) }
@@ -230,7 +233,7 @@ func (d *Dir) absent(ctx context.Context, root string, at Point) error {
 	return e
 }
 
-// beforeDeletion sets the target of a load.
+// beforeDeletion sets l.target to the last zxid before the subtree at root was deleted.
 func (l *loader) beforeDeletion(ctx context.Context, root string) error {
 	found, notes, err := l.findDeletion(ctx, root, Point{})
 	if err != nil {

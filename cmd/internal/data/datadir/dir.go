@@ -11,16 +11,16 @@ import (
 	"strings"
 )
 
-// ErrData means that the files cannot answer: they are foreign, damaged or incomplete.
+// ErrData means that the files are damaged, incomplete, or not ZooKeeper data.
 var ErrData = errors.New("bad data")
 
-// versionDir is the folder in dataDir and dataLogDir that has the files.
+// versionDir is the subdirectory of dataDir and dataLogDir that contains the files.
 const versionDir = "version-2"
 
 // File is a snapshot or a log.
 type File struct {
 	Path string
-	Zxid int64 // from the name: the first of a log, or the last before a snapshot began
+	Zxid int64 // from the file name: a log's first zxid, or the last zxid before a snapshot began
 	Size int64
 
 	section *io.SectionReader // the content, if the file is in an archive
@@ -32,32 +32,33 @@ func (f File) open() (io.ReaderAt, func(), error) {
 		return f.section, func() {}, nil
 	}
 	file, err := os.Open(f.Path)
-	return file, func() { _ = file.Close() }, err // it is only read
+	return file, func() { _ = file.Close() }, err // read-only, so a close error is harmless
 }
 
 // Dir is the data of one server.
 type Dir struct {
 	snapshots, logs []File // oldest first
-	dataDir, logDir string // with versionDir; "" for a single file
-	logDirKnown     bool   // a folder without logs is no mistake of the user
-	inSubfolder     bool   // the user has named a folder above dataDir
+	dataDir, logDir string // including the version-2 element; "" for a single file
+	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
+	inSubfolder     bool   // the data was found in a subdirectory of the path that the user gave
 	expected        string // the empty versionDir that a server would read instead of dataDir, or ""
 	settings        settings
 
-	spool    *os.File        // has the files of an archive
-	archived map[string]File // by name: what the archive has in dataDir
+	spool    *os.File        // temporary file with the unpacked archive; nil if not an archive
+	archived map[string]File // the archive's files in dataDir, by base name
 
-	lastBeforeEpoch map[File]int64 // of the snapshots that were read for it
+	lastBeforeEpoch map[File]int64 // cache for lastChangeBefore
 }
 
-// Close releases the copy of an archive.
+// Close releases the temporary file of an unpacked archive, if any.
 func (d *Dir) Close() {
 	if d.spool != nil {
-		_ = d.spool.Close() // it has no name, and is not needed any more
+		_ = d.spool.Close() // the temporary file is being discarded
 	}
 }
 
-// parseName reads log.ZXID or snapshot.ZXID. Like a server, it ignores any suffix. For other names the zxid is -1.
+// parseName parses log.ZXID or snapshot.ZXID, ignoring any suffix as a server does. For other names it
+// returns "" and -1.
 func parseName(name string) (Kind, int64) {
 	prefix, number, _ := strings.Cut(name, ".")
 	kind := Kind(prefix)
@@ -92,7 +93,7 @@ func (d *Dir) empty() bool { return len(d.snapshots)+len(d.logs) == 0 }
 
 func (d *Dir) single() bool { return d.dataDir == "" }
 
-// complements reports whether one folder has only snapshots and the other only logs.
+// complements reports whether one directory contains only snapshots and the other only logs.
 func (d *Dir) complements(other *Dir) bool {
 	return len(d.logs)+len(other.snapshots) == 0 || len(d.snapshots)+len(other.logs) == 0
 }

@@ -1,8 +1,9 @@
 // Package datadir reads the snapshots and transaction logs of Apache ZooKeeper 3.4 to 3.9.
 //
-// [Open] finds the files. [Dir.Load] replays them to a tree, [Dir.Changes] lists the transactions, and
-// [Dir.Check] says what a server would make of them. The package opens files only to read them, so a
-// server may be running.
+// [Open] finds the files. [Dir.Load] replays them into a tree, [Dir.Changes] lists the transactions, and
+// [Dir.Check] predicts whether a server would start from them or lose data. Files are opened read-only, so
+// the server may be running.
 //
-// Apache starts with a part of a log missing, and deleted znodes come back. Load refuses such a tree.
+// Apache ZooKeeper starts even if part of a log is missing, which can resurrect deleted znodes. Load returns
+// an error in that case.
 package datadir

@@ -57,8 +57,8 @@ func parseNumber(f io.Reader) (int64, error) {
 	return epoch, nil
 }
 
-// checkEpochs applies the rules by which a member refuses to start. It takes the epoch of its last zxid for a
-// missing file.
+// checkEpochs reports epoch files that would stop an ensemble member from starting. A missing file defaults
+// to the epoch of the last zxid.
 func (c *checker) checkEpochs(lastZxid int64) error {
 	logged := epochOf(lastZxid)
 	least := logged

@@ -6,7 +6,8 @@ import (
 	"iter"
 )
 
-// Listing is [Dir.Changes] with what a reader needs to know besides.
+// Listing wraps [Dir.Changes], and also detects recursive deletes and reports the time range that the logs
+// cover.
 type Listing struct {
 	Filter
 
@@ -14,15 +15,16 @@ type Listing struct {
 	changes   iter.Seq2[*Change, error]
 	fold      bool
 	recursive recursiveDeletes
-	listed    bool // there was a change
+	listed    bool // at least one change matched the filter
 }
 
-// List prepares a listing. With fold it has one change for each recursive delete, and reads the logs twice.
+// List prepares a listing. If fold is true, each recursive delete is collapsed into one change, which
+// requires reading the logs twice.
 func (d *Dir) List(ctx context.Context, f Filter, fold bool) *Listing {
 	return &Listing{Filter: f, dir: d, changes: d.Changes(ctx, f), fold: fold}
 }
 
-// Changes yields the changes, once.
+// Changes returns a single-use iterator over the changes.
 func (l *Listing) Changes() iter.Seq2[*Change, error] {
 	return func(yield func(*Change, error) bool) {
 		for c, err := range l.changes {
@@ -46,7 +48,8 @@ func (l *Listing) IsEmpty() bool { return !l.listed }
 // Deletions returns the recursive deletes among the changes of a subtree.
 func (l *Listing) Deletions() []Deletion { return l.recursive.All() }
 
-// Whole returns one of the [Listing.Deletions] with the deletes that it has before the period of the filter.
+// FullDeletion extends d, which comes from [Listing.Deletions], with any of its deletes that precede the
+// filter's time range.
 func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
 	if l.Since.IsZero() {
 		return d, nil
@@ -55,7 +58,7 @@ func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
 	for c, err := range l.dir.Changes(ctx, Filter{Path: d.Path, Session: d.Session, Until: Point{Zxid: d.Last.Zxid}}) {
 		if err == nil {
 			all.Add(c)
-		} else if !errors.Is(err, ErrData) { // damage before the period is not the listing's concern
+		} else if !errors.Is(err, ErrData) { // ignore damage, which may lie before the listed range
 			return d, err
 		}
 	}
@@ -67,8 +70,8 @@ func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
 	return d, nil
 }
 
-// Coverage returns the span of the logs, and whether the listing alone would mislead: it is empty, or the logs
-// lack the start of its period.
+// Coverage returns the span of the logs. misleads is true if the user needs to see the span, because the
+// listing is empty or the logs do not cover the start of the requested range.
 func (l *Listing) Coverage(ctx context.Context) (s Span, misleads bool, err error) {
 	s, err = l.dir.Span(ctx)
 	return s, !l.listed || (s.Lacks(l.Filter) && !l.dir.single()), err

@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// Load returns the subtree at root as it was at a point, or with the zero Point at the end of the logs. If
-// there is no such znode, the error is an [*Absent]. If transactions are missing, it is an [*Incomplete].
+// Load returns the subtree at root as it was at the given point. The zero Point means the end of the logs.
+// The error is a [*NotFoundError] if the znode did not exist, and an [*IncompleteError] if transactions are
+// missing.
 func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error) {
 	if err := d.loadable(); err != nil {
 		return nil, err
@@ -60,7 +61,7 @@ func (d *Dir) loadable() error {
 type loader struct {
 	*Dir
 
-	target int64 // 0 is the end
+	target int64 // zxid to replay up to; 0 means the end of the logs
 	keeps  func([]byte) bool
 	notes  []string
 }
@@ -80,7 +81,8 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.single() {
 		return l.replayFrom(ctx, base)
 	}
-	// An old server's snapshot does not say when it was finished, but that was before the next one began.
+	// A snapshot from before 3.6 does not record its last zxid, so base may contain changes after the target.
+	// The previous snapshot is safe, because it was finished before base began.
 	older, err := l.newest(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
 	if err == nil {
 		if r, err := l.replayFrom(ctx, older); err == nil && r.firstMismatch == nil {
@@ -91,7 +93,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 	return l.replayFrom(ctx, base)
 }
 
-// newest returns the last of some snapshots that is intact and has no change after the target.
+// newestUsable returns the newest snapshot in files that is intact and contains no change after the target.
 func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 	var damaged []error
 	var tooNew int64
@@ -134,7 +136,8 @@ func (l *loader) noteSkipped(damaged []error) {
 	}
 }
 
-// fromTheStart reports whether the logs begin with a server's first transaction. 3.4 needs no snapshot then.
+// hasFullHistory reports whether the logs begin with the server's first transaction. ZooKeeper 3.4 needs no
+// snapshot in that case.
 func (d *Dir) fromTheStart() bool {
 	return len(d.logs) > 0 && epochOf(d.logs[0].Zxid) <= 1 && counterOf(d.logs[0].Zxid) == 1
 }
@@ -157,7 +160,8 @@ func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error)
 	return r, nil
 }
 
-// checkLogsReach returns an error if the name of a damaged file shows that the logs end too early.
+// checkLogsReach returns an error if a file name shows that there were transactions after end, the last zxid
+// that could be replayed.
 func (d *Dir) checkLogsReach(end int64) error {
 	for _, f := range slices.Backward(d.snapshots) {
 		if f.Zxid > end && counterOf(f.Zxid) != 0 {

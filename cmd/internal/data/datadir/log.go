@@ -15,18 +15,18 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A record is the Adler-32 of its body in 8 bytes, the length of the body, the body, and endMark. Zeros
-// follow the last one.
+// A log record consists of the body's Adler-32 checksum (8 bytes), the body's length (4 bytes), the body, and
+// endMark. Zero padding follows the last record.
 const (
 	recordHeadBytes = 12
 	endMark         = 0x42
 
-	apacheMaxRecord = 2 * wire.DefaultMaxFrame // what a server reads with the default jute.maxbuffer
+	apacheMaxRecord = 2 * wire.DefaultMaxFrame // largest record that a server reads with the default jute.maxbuffer
 	maxRecord       = 256 << 20
 )
 
-// transactions yields the records of logs. It continues after a [*Damage], with the next intact record. Any
-// other error ends it.
+// transactions yields the records in logs. After yielding a [*Damage] error, it resumes at the next intact
+// record. Any other error stops the iteration.
 func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, error] {
 	return func(yield func(*txn, error) bool) {
 		r := &logReader{in: bufio.NewReaderSize(nil, readBytes)}
@@ -50,10 +50,10 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 type logReader struct {
 	file      io.ReaderAt
 	in        *bufio.Reader
-	offset    int64  // of the next record
+	offset    int64  // file offset of the next record
 	last      bool   // the file is the newest log
 	successor int64  // the first zxid of the next log, or 0
-	large     []byte // for records that exceed the buffer
+	large     []byte // buffer for records larger than readBytes
 	txn       txn
 }
 
@@ -132,7 +132,7 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 		return intact, bad, err
 	}
 	resume := int64(-1)
-	if bad != nil || prev+1 != r.successor { // otherwise the zeros can hide nothing
+	if bad != nil || prev+1 != r.successor { // no need to search the padding if the next log continues without a gap
 		resume, err = r.search(ctx, start+1, prev)
 		if err != nil {
 			return false, nil, err
@@ -153,8 +153,8 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 	return false, bad, nil
 }
 
-// readRecord reads the record at r.offset, and moves on if it is intact. At the end of the records it
-// returns only zero values.
+// readRecord reads the record at r.offset, and advances if it is intact. After the last record it returns
+// false, nil, nil.
 func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	head, err := r.in.Peek(recordHeadBytes)
 	if err != nil {
@@ -200,7 +200,7 @@ func (r *logReader) readBytes(n int) ([]byte, error) {
 		return r.large, err
 	}
 	b, err := r.in.Peek(n)
-	_, _ = r.in.Discard(len(b)) // they are buffered
+	_, _ = r.in.Discard(len(b)) // cannot fail after Peek
 	return b, err
 }
 
@@ -218,11 +218,11 @@ func parseHead(head []byte) (sum uint64, length int) {
 	return binary.BigEndian.Uint64(head), int(int32(binary.BigEndian.Uint32(head[8:])))
 }
 
-// verify reports whether there is an intact record at offset. It needs no memory for the record.
+// verify reports whether there is an intact record at offset, without loading the record into memory.
 func (r *logReader) verify(offset int64, sum uint64, length int) bool {
 	var mark [1]byte
 	body := offset + recordHeadBytes
-	_, _ = r.file.ReadAt(mark[:], body+int64(length)) // past the end there is no mark
+	_, _ = r.file.ReadAt(mark[:], body+int64(length)) // a failed read fails the comparison below
 	if mark[0] != endMark || length > maxRecord {
 		return false
 	}
@@ -231,7 +231,7 @@ func (r *logReader) verify(offset int64, sum uint64, length int) bool {
 	return err == nil && uint64(h.Sum32()) == sum
 }
 
-// maxGuesses limits the work of a search in values that look like records.
+// maxGuesses limits how many false candidates search verifies, since znode data can look like records.
 const maxGuesses = 100
 
 // search returns the offset of the first intact record from offset on with a zxid above prev, or -1.
@@ -259,7 +259,7 @@ func (r *logReader) search(ctx context.Context, offset, prev int64) (int64, erro
 		if err != nil {
 			return -1, err
 		}
-		_, _ = r.in.Discard(starts) // they are buffered
+		_, _ = r.in.Discard(starts) // cannot fail after Peek
 		offset += int64(starts)
 	}
 	return -1, context.Cause(ctx)

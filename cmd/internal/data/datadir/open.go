@@ -13,12 +13,12 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// Open finds the files of a server. name is one of:
+// Open finds a server's data files. name is one of:
 //
-//   - a dataDir, or its version-2
-//   - DATADIR,DATALOGDIR, or a folder that has both
+//   - a dataDir, or its version-2 subdirectory
+//   - DATADIR,DATALOGDIR, or a directory that contains both
 //   - a zoo.cfg
-//   - a tar archive of one server's files, perhaps compressed with gzip
+//   - a tar archive of one server's files, optionally compressed with gzip
 //   - a single snapshot or log
 func Open(ctx context.Context, name string) (*Dir, error) {
 	info, err := os.Stat(name)
@@ -89,17 +89,18 @@ func openFolder(name string) (*Dir, error) {
 	return found, nil
 }
 
-// isServerFolder reports whether a folder without data looks like a dataDir, and not like the folder above one.
+// looksLikeDataDir reports whether folder, which has no data where a server expects it, looks like a dataDir
+// rather than the parent of one. data is the subdirectory where files were found.
 func isServerFolder(folder, data string) bool {
 	_, err := os.Stat(filepath.Join(folder, versionDir))
 	renamed := filepath.Dir(data) == filepath.Clean(folder) && strings.HasPrefix(filepath.Base(data), versionDir)
 	return err == nil || renamed || filepath.Base(folder) == versionDir
 }
 
-// entryPaths returns the paths of what some folders have, except for the files that remedies have moved.
+// entryPaths returns the paths of all entries in the given directories, except asideDir.
 func entryPaths(folders ...string) (paths []string) {
 	for _, folder := range folders {
-		entries, _ := os.ReadDir(folder) // a version-2 may not exist
+		entries, _ := os.ReadDir(folder) // version-2 may not exist
 		for _, e := range entries {
 			if e.Name() != asideDir {
 				paths = append(paths, filepath.Join(folder, e.Name()))
@@ -109,7 +110,8 @@ func entryPaths(folders ...string) (paths []string) {
 	return paths
 }
 
-// oneServer returns the data in the folders that were found, unless they belong to several servers.
+// oneServer combines the directories found into one Dir. If they belong to several servers, it returns an
+// error that includes the hint otherwise.
 func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
@@ -146,7 +148,7 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 	return d, nil
 }
 
-// joinInAnyOrder is join for a user who may have named the folder of the logs first.
+// joinInAnyOrder is like join, but swaps the arguments if the user gave the log directory first.
 func joinInAnyOrder(data, logs *Dir) *Dir {
 	if len(data.snapshots) == 0 && len(logs.snapshots) > 0 && len(logs.logs) == 0 {
 		return join(logs, data)
@@ -154,7 +156,7 @@ func joinInAnyOrder(data, logs *Dir) *Dir {
 	return join(data, logs)
 }
 
-// join makes one server's data of two folders.
+// join combines a dataDir and a dataLogDir into one Dir.
 func join(data, logs *Dir) *Dir {
 	return &Dir{
 		snapshots: sorted(slices.Concat(data.snapshots, logs.snapshots)),
@@ -165,8 +167,8 @@ func join(data, logs *Dir) *Dir {
 	}
 }
 
-// list returns the files in a folder's version-2, or else in the folder. Without any, the Dir has the
-// folder that a server would read.
+// list returns the data files in folder/version-2, falling back to folder itself. If there are none, it
+// returns an empty Dir for the directory that a server would read.
 func list(folder string) (*Dir, error) {
 	inner := filepath.Join(folder, versionDir)
 	outside, err := listFiles(folder)

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// Point is a place in a server's history: a zxid or a time. The zero Point is none.
+// Point is a position in a server's history, given as a zxid or a time. The zero Point means unspecified.
 type Point struct {
 	Zxid int64
 	Time time.Time
@@ -17,10 +17,10 @@ type Point struct {
 	BeforeDelete bool // only for [Dir.Load]: just before the subtree was deleted
 }
 
-// IsZero reports whether p is none.
+// IsZero reports whether p is unspecified.
 func (p Point) IsZero() bool { return p.Zxid == 0 && p.Time.IsZero() && !p.BeforeDelete }
 
-// String returns what p has of zxid and time.
+// String formats the zxid, the time, or both, depending on which are set.
 func (p Point) String() string {
 	switch {
 	case p.BeforeDelete:
@@ -37,7 +37,7 @@ const timeLayout = "2006-01-02 15:04:05.000 MST"
 
 func (t *txn) point() Point { return Point{Zxid: t.zxid, Time: time.UnixMilli(t.millis)} }
 
-// after reports whether t is later than a point that is not zero.
+// after reports whether t is later than p, which must not be zero.
 func (t *txn) after(p Point) bool {
 	if p.Time.IsZero() {
 		return t.zxid > p.Zxid
@@ -45,7 +45,7 @@ func (t *txn) after(p Point) bool {
 	return t.millis > p.Time.UnixMilli()
 }
 
-// before reports whether t is earlier than a point that is not zero.
+// before reports whether t is earlier than p, which must not be zero.
 func (t *txn) before(p Point) bool {
 	if p.Time.IsZero() {
 		return t.zxid < p.Zxid
@@ -53,7 +53,7 @@ func (t *txn) before(p Point) bool {
 	return t.millis < p.Time.UnixMilli()
 }
 
-// logsAround returns the logs from the last one that begins before a point.
+// logsAround returns the last log that begins before p, and all later logs.
 func (d *Dir) logsAround(ctx context.Context, p Point) []File {
 	if p.Time.IsZero() {
 		return d.logsAfter(p.Zxid - 1)
@@ -69,7 +69,8 @@ func (d *Dir) logsAround(ctx context.Context, p Point) []File {
 	return d.logs
 }
 
-// zxidAt returns the last transaction up to a time. It returns 0 if no later one is known.
+// zxidAt returns the zxid of the last transaction at or before p.Time. If no transaction follows, it returns
+// 0, meaning the end of the logs.
 func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 	var last int64
 	var doubt *Damage

@@ -9,13 +9,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// recursiveDeletes finds the deletions of znodes that had children. It needs memory for those, not for each znode.
+// recursiveDeletes detects recursive deletes in a stream of changes. Its memory use grows with the number of
+// parent znodes, not with the number of deleted znodes.
 type recursiveDeletes struct {
 	runs  deleteRuns[orphans]
 	found []Deletion
 }
 
-// orphans has what a run has deleted, by the parent that it has not deleted yet.
+// deletesByParent sums up a run's deletes under each parent znode that the run has not deleted yet.
 type orphans map[string]*deletedChildren
 
 type deletedChildren struct {
@@ -23,7 +24,7 @@ type deletedChildren struct {
 	subtrees []Deletion
 }
 
-// Add takes the next change of the logs.
+// Add processes the next change from the logs.
 func (r *recursiveDeletes) Add(c *Change) {
 	r.runs.end = r.endRun
 	run := r.runs.runOf(c)
@@ -64,13 +65,13 @@ func (r *recursiveDeletes) All() []Deletion {
 	return r.found
 }
 
-// foldDeletions replaces the deletes of each of the deletions by one change, whose Subtree is set.
+// foldDeletions collapses the individual deletes of each Deletion into a single change with Subtree set.
 func foldDeletions(changes iter.Seq2[*Change, error], deletions []Deletion) iter.Seq2[*Change, error] {
 	type key struct {
 		session int64
 		path    string
 	}
-	byTop := make(map[key][]*Deletion) // in order
+	byTop := make(map[key][]*Deletion) // each list is in zxid order
 	for i := range deletions {
 		k := key{deletions[i].Session, deletions[i].Path}
 		byTop[k] = append(byTop[k], &deletions[i])

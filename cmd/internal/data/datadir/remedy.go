@@ -24,25 +24,25 @@ const (
 	raiseBuffer    hints.Hint = "start the server with the JVM flag -Djute.maxbuffer={bytes}, which a zoo.cfg cannot set; nothing is lost. If it has such a flag, give check the same --maxbuffer"
 )
 
-// remedy is what to do about a finding.
+// remedy is the suggested fix for a finding.
 type remedy struct {
 	text    string
-	command string // does it in sh; only for a step that loses nothing
+	command string // sh command that applies the fix; set only if it loses no data
 }
 
 func advise(format string, args ...any) remedy { return remedy{text: fmt.Sprintf(format, args...)} }
 
 const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
 
-// compareWithReplica says how to learn whether the tree is right.
+// compareWithReplica returns a hint to verify the tree by comparing it with another server's.
 func (c *checker) compareWithReplica() string {
 	return compareReplica.With(strings.Join(slices.Compact([]string{c.dataDir, c.logDir}), ","))
 }
 
-// asideDir is the folder beside versionDir to which remedies move files.
+// asideDir is the sibling of versionDir into which suggested commands move unwanted files.
 const asideDir = "set-aside"
 
-// serverFolder returns the dataDir or dataLogDir that has the files of a folder.
+// stripVersionDir removes a trailing version-2 element, giving the dataDir or dataLogDir as configured.
 func serverFolder(folder string) string {
 	if filepath.Base(folder) == versionDir {
 		return filepath.Dir(folder)
@@ -54,12 +54,13 @@ func asidePath(file string) string {
 	return filepath.Join(serverFolder(filepath.Dir(file)), asideDir, filepath.Base(file))
 }
 
-// shellPath returns a name that no program takes for a flag.
+// shellPath quotes a path for sh, in a form that cannot be mistaken for a flag.
 func shellPath(name string) string {
 	return shellquote.Word(hints.File(name))
 }
 
-// moveInto returns a command that moves files, given as words of sh, and replaces none.
+// moveInto returns a command that moves files into a directory without overwriting. words must already be
+// quoted for sh.
 func moveInto(folder string, words ...string) string {
 	return moveFiles.Line(hints.File(folder), hints.Quoted(strings.Join(words, " ")))
 }
@@ -72,7 +73,7 @@ func rename(file, to, text string) remedy {
 	return remedy{text, renameFile.Line(hints.File(file), hints.File(to))}
 }
 
-// dropStart replaces a log by one that begins with the record t.
+// dropLogPrefix returns a remedy that replaces t's log with a copy that begins at t.
 func dropStart(t *txn) remedy {
 	old := hints.File(asidePath(t.file))
 	log := filepath.Join(filepath.Dir(t.file), fmt.Sprintf("log.%x", t.zxid))

@@ -10,16 +10,16 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// replay is a tree on its way from a snapshot through the logs.
+// replay rebuilds a tree by applying logged transactions to a snapshot.
 type replay struct {
 	*tree
 
-	base          snapshot // without a path for the empty tree of a new server
+	base          snapshot // starting snapshot; Path is "" when starting from an empty tree
 	at            Point
 	applied       int
-	matched       int     // digests
-	firstMismatch *Damage // the first of the transactions that do not fit the tree, unless a later digest does
-	lastGoodZxid  int64   // the last zxid before wrong
+	matched       int     // number of transactions whose digest matched
+	firstMismatch *Damage // first transaction inconsistent with the tree; cleared if a later digest matches
+	lastGoodZxid  int64   // last zxid before firstMismatch
 }
 
 func startReplay(ctx context.Context, base snapshot, keeps func([]byte) bool) (*replay, error) {
@@ -32,7 +32,8 @@ func startReplay(ctx context.Context, base snapshot, keeps func([]byte) bool) (*
 	return r, err
 }
 
-// applyTxn applies a transaction, unless the snapshot began after it, and compares the tree with the leader's.
+// applyTxn applies t unless it precedes the snapshot, and checks the resulting tree against the leader's
+// digest in t.
 func (r *replay) applyTxn(t *txn) {
 	if t.zxid < r.at.Zxid {
 		return
@@ -50,7 +51,7 @@ func (r *replay) applyTxn(t *txn) {
 		return
 	case t.hasDigest && slices.Contains(r.digests[:], t.digest):
 		r.matched++
-		r.firstMismatch = nil // it was a snapshot that had more changes than it said
+		r.firstMismatch = nil // false alarm: the fuzzy snapshot contained changes beyond base.end
 		return
 	case r.firstMismatch != nil:
 		return
@@ -66,12 +67,13 @@ func (r *replay) applyTxn(t *txn) {
 	r.lastGoodZxid = prev
 }
 
-// pastBase reports whether the snapshot cannot have a transaction, even if it does not say where it ends.
+// pastBase reports whether t is certainly newer than the snapshot, even if the snapshot does not record its
+// last zxid.
 func (r *replay) pastBase(t *txn) bool {
 	return r.base.Path == "" || epochOf(t.zxid) > epochOf(r.base.end)
 }
 
-// firstDoubt returns the first damage that may hide transactions.
+// firstPossibleGap returns earlier if it is set, or else bad if that may hide transactions, or else nil.
 func firstDoubt(earlier, bad *Damage) *Damage {
 	if earlier == nil && bad.MayHide() {
 		return bad
@@ -79,8 +81,8 @@ func firstDoubt(earlier, bad *Damage) *Damage {
 	return earlier
 }
 
-// breakBefore returns the reason why t may not be the transaction after prev, or nil. doubt is damage
-// between the two.
+// discontinuityBefore returns a Damage if transactions may be missing between prev and t, and nil otherwise.
+// possibleGap is any damage already seen between the two.
 func (d *Dir) breakBefore(prev int64, t *txn, doubt *Damage) *Damage {
 	if t.zxid == prev+1 {
 		return nil
@@ -88,7 +90,7 @@ func (d *Dir) breakBefore(prev int64, t *txn, doubt *Damage) *Damage {
 	return cmp.Or(doubt, d.gapBefore(prev, t))
 }
 
-// Incomplete is damage that a replay cannot pass.
+// IncompleteError reports damage that prevents a replay from continuing.
 type Incomplete struct {
 	*Damage
 
@@ -99,7 +101,8 @@ func (e *Incomplete) Unwrap() error { return e.Damage }
 
 func incomplete(bad *Damage, last int64) error { return &Incomplete{bad, last} }
 
-// run replays the logs up to a zxid, or with 0 to their end. It returns the damage that it could pass.
+// run replays the logs up to the zxid target, or to their end if target is 0. It returns the harmless damage
+// that it skipped.
 func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damage, err error) {
 	var doubt *Damage
 	for t, err := range d.transactions(ctx, d.logsAfter(r.base.Zxid)) {
@@ -141,7 +144,8 @@ func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damag
 	return passed, r.stopAtEnd(d, target)
 }
 
-// stopBefore accepts a target between two epochs if it is the zxid that servers show after an election.
+// stopBefore handles a target that falls between two epochs. That is an error unless its counter is 0, like
+// the zxid that servers report right after an election.
 func (r *replay) stopBefore(next *txn, target int64) error {
 	if counterOf(target) == 0 {
 		return nil

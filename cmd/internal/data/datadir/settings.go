@@ -15,17 +15,18 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// settings are those of a server that decide whether it starts. They are known only from a zoo.cfg.
+// settings holds the server settings that affect whether it starts. They are read only if the user specified
+// a zoo.cfg.
 type settings struct {
 	file       string
 	maxBuffer  int // jute.maxbuffer; 0 is the default
-	extraSize  int // what a record may have beyond it; 0 is maxBuffer again
+	extraSize  int // jute.maxbuffer.extrasize; 0 means the same as maxBuffer
 	trustEmpty bool
 	needsID    bool
-	ids        []string // of the members; nil if another file lists them
+	ids        []string // member IDs; nil if another file lists the members
 }
 
-// flagFiles are beside a zoo.cfg, and set the flags of the JVM. The last is Debian's.
+// flagFiles are the files next to zoo.cfg that set JVM flags. Debian uses "environment".
 var flagFiles = []string{"zookeeper-env.sh", "java.env", "environment"}
 
 var jvmProperty = lazyregexp.New(`-D([\w.]+)=(\w+)`)
@@ -43,14 +44,14 @@ func readSettings(file string, config map[string]string) settings {
 		}
 	}
 	for key, value := range config {
-		properties["zookeeper."+key] = value // so a zoo.cfg cannot set jute.maxbuffer
+		properties["zookeeper."+key] = value // because of this prefix, zoo.cfg cannot set jute.maxbuffer
 		if id, ok := strings.CutPrefix(key, "server."); ok {
 			s.ids = append(s.ids, id)
 		}
 	}
 	slices.Sort(s.ids)
 	size := func(key string) int {
-		n, _ := strconv.ParseInt(properties[key], 0, 32) // like Java, take the default for anything else
+		n, _ := strconv.ParseInt(properties[key], 0, 32) // like Java, use the default if the value is not a number
 		return int(max(n, 0))
 	}
 	s.maxBuffer, s.extraSize = size("jute.maxbuffer"), size("zookeeper.jute.maxbuffer.extrasize")
@@ -59,7 +60,7 @@ func readSettings(file string, config map[string]string) settings {
 	return s
 }
 
-// AssumeMaxBuffer makes Check judge a server with this jute.maxbuffer.
+// AssumeMaxBuffer sets the jute.maxbuffer value that Check assumes for the server.
 func (d *Dir) AssumeMaxBuffer(bytes int) { d.settings.maxBuffer = bytes }
 
 // longestRecord returns the length of the longest record or value that the server reads.
@@ -72,7 +73,7 @@ func raiseMaxBuffer(length int) string {
 	return raiseBuffer.With((length>>20 + 1) << 20)
 }
 
-// checkID applies the rules for the file myid.
+// checkID verifies that an ensemble member has a valid myid file.
 func (c *checker) checkID() {
 	if !c.settings.needsID {
 		return

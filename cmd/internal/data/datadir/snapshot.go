@@ -18,20 +18,20 @@ import (
 const (
 	sessionBytes = 12
 	nodeBytes    = 68 // the key of the ACL, and the stored Stat
-	sealBytes    = 13 // the Adler-32 of all before it in 8 bytes, and the string "/"
+	sealBytes    = 13 // Adler-32 of all preceding bytes (8 bytes), then the string "/"
 	openACLKey   = -1
 )
 
-// snapshot is an intact snapshot. Servers write one while clients go on writing, so it may have any of the
-// changes after Zxid, up to end.
+// snapshot describes an intact snapshot file. Snapshots are fuzzy: clients keep writing while one is taken,
+// so it may contain any of the changes after Zxid, up to end.
 type snapshot struct {
 	File
 
 	end      int64
 	endKnown bool // before 3.6, end is only a lower bound
 
-	lastBefore  int64  // the last change before Zxid that a znode shows
-	compression string // as a suffix
+	lastBefore  int64  // highest zxid below Zxid in any znode's Stat
+	compression string // "", ".gz" or ".snappy"
 	longest     int    // the length of the longest value
 	longestAt   int64
 }
@@ -61,7 +61,7 @@ func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 	return snapshot{}, bad
 }
 
-// snapshotReader keeps its first error. After it, reads return zeros.
+// snapshotReader decodes a snapshot. Its error is sticky: after the first error, reads return zero values.
 type snapshotReader struct {
 	in     *bufio.Reader
 	sum    hash.Hash32
@@ -112,7 +112,8 @@ func (r *snapshotReader) readACLs() {
 	}
 }
 
-// readNode reports whether there was another znode. The root has the empty path, and "/" ends the list.
+// readNode reads one znode, and returns false at the end of the list. The root has the empty path, and the
+// path "/" marks the end.
 func (r *snapshotReader) readNode() bool {
 	const listEnd = "\x00\x00\x00\x01/"
 	if next, _ := r.in.Peek(len(listEnd)); string(next) == listEnd {
@@ -141,8 +142,9 @@ func (r *snapshotReader) readNode() bool {
 	return true
 }
 
-// readTrailers reads the digest of 3.6 and the last zxid of 3.9. Either may be turned off, and only their
-// lengths tell them apart. Both begin with the last zxid that the snapshot may have.
+// readTrailers reads the digest trailer (since 3.6) and the last-zxid trailer (since 3.9). Either may be
+// disabled, and they can only be distinguished by length. Both begin with the last zxid that the snapshot may
+// contain.
 func (r *snapshotReader) readTrailers() {
 	const digestTrailer, zxidTrailer = 20, 8
 	for r.err == nil {
@@ -191,7 +193,7 @@ func (r *snapshotReader) readNext(n int) []byte {
 		return nil
 	}
 	_, _ = r.sum.Write(b)  // it cannot fail
-	_, _ = r.in.Discard(n) // they are buffered
+	_, _ = r.in.Discard(n) // cannot fail after Peek
 	r.offset += int64(n)
 	return b
 }
@@ -227,7 +229,8 @@ func (r *snapshotReader) count() int {
 	return int(n)
 }
 
-// buffer reads bytes after their length into memory. It returns nil for null, and without a tree.
+// buffer reads a length-prefixed byte string, reusing *memory. It returns nil for null, or if the file is
+// only being verified.
 func (r *snapshotReader) buffer(memory *[]byte) []byte {
 	n := r.count()
 	if n > r.found.longest {

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Kind is a kind of Apache's files, and the prefix of their names.
+// Kind is the type of a data file. Its value is the file name prefix.
 type Kind string
 
 // The kinds of files.
@@ -27,7 +27,7 @@ const (
 func Sniff(file io.ReaderAt) Kind {
 	var magic [len(snapshotMagic)]byte
 	in, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))
-	_, _ = io.ReadFull(in, magic[:]) // a shorter file has no magic
+	_, _ = io.ReadFull(in, magic[:]) // a short read fails the comparisons below
 	switch {
 	case string(magic[:]) == snapshotMagic:
 		return Snapshot
@@ -37,7 +37,7 @@ func Sniff(file io.ReaderAt) Kind {
 	return ""
 }
 
-// IsDir reports whether a folder, or its version-2, has snapshots or logs.
+// IsDir reports whether a directory or its version-2 subdirectory contains snapshots or logs.
 func IsDir(folder string) bool {
 	d, err := list(folder)
 	if err != nil {

@@ -20,7 +20,7 @@ func (s Span) String() string {
 	return fmt.Sprintf("the logs cover %v to %v", s.First, s.Last)
 }
 
-// Lacks reports whether the logs say nothing about the start of the period of a filter.
+// MissesStartOf reports whether the start of f's time range lies outside the logs.
 func (s Span) Lacks(f Filter) bool {
 	isBefore := func(a, b Point) bool {
 		if a.Time.IsZero() || b.Time.IsZero() {
@@ -34,7 +34,7 @@ func (s Span) Lacks(f Filter) bool {
 	return (!s.FromTheStart && isBefore(f.Since, s.First)) || isBefore(s.Last, f.Since)
 }
 
-// Span reads the start of the oldest log, and the newest log.
+// Span returns the range that the logs cover. It reads only the first record and the newest non-empty log.
 func (d *Dir) Span(ctx context.Context) (Span, error) {
 	s := Span{FromTheStart: d.fromTheStart()}
 	for t, err := range d.transactions(ctx, d.logs) {

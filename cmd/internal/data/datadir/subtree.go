@@ -15,18 +15,18 @@ import (
 // and /zookeeper.
 type Subtree struct {
 	At     Point
-	Notes  []string // what the user should know about the files
-	Quotas []string // the paths in the subtree that have one
+	Notes  []string // warnings about the files, for the user
+	Quotas []string // paths in the subtree that have a quota
 	// Expiring counts the containers and the znodes with a TTL.
 	Expiring int
 	// ListsEphemerals makes Nodes yield ephemeral znodes like all others, for a comparison of two servers.
 	ListsEphemerals bool
-	// Wrong is an [*Incomplete] if the tree is this server's, but not the leader's.
+	// Wrong is an [*IncompleteError] if the replayed tree has diverged from the leader's.
 	Wrong error
 
 	root     string
 	top      *znode
-	children map[*znode][]child // in the order of names
+	children map[*znode][]child // sorted by name
 }
 
 type child struct {
@@ -61,7 +61,7 @@ func newSubtree(r *replay, root string) *Subtree {
 	return s
 }
 
-// quotaOf returns the limited path, if the znode at path stores the limits of a quota.
+// quotaOf reports whether path is a zookeeper_limits znode, and returns the path that its quota applies to.
 func quotaOf(path string) (string, bool) {
 	rest, ok := strings.CutPrefix(path, "/zookeeper/quota")
 	if !ok {
@@ -73,7 +73,7 @@ func quotaOf(path string) (string, bool) {
 // Root returns the path of the subtree.
 func (s *Subtree) Root() string { return s.root }
 
-// Nodes yields the znodes in the order of names.
+// Nodes yields the znodes depth-first, with siblings sorted by name.
 func (s *Subtree) Nodes(ctx context.Context) iter.Seq2[backup.Node, error] {
 	return func(yield func(backup.Node, error) bool) { s.walk(ctx, s.root, s.top, yield) }
 }
@@ -109,13 +109,13 @@ func (s *Subtree) node(path string, n *znode) (backup.Node, error) {
 		found.Children = append(found.Children, c.name)
 	}
 	found.Stat.NumChildren = int32(len(found.Children))
-	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren // as clients see it
+	found.Stat.Cversion = 2*n.cversion - found.Stat.NumChildren // clients see creates plus deletes, but only creates are stored
 	found.Stat.Version = n.version
 	return backup.Node{
 		Path:     path,
 		Data:     n.data,
 		Null:     n.data == nil,
-		ACL:      slices.Clone(*n.acl), // znodes share it, and --map-acl changes it
+		ACL:      slices.Clone(*n.acl), // cloned because znodes share the list and --map-acl modifies it
 		Counters: backup.CountersOf(path, found),
 	}, nil
 }

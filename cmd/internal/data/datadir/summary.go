@@ -17,13 +17,13 @@ const (
 	maxSessionsCounted = 100_000
 )
 
-// Writes counts changes of znodes. Each part of a multi is one.
+// Writes counts znode changes. Each operation in a multi counts separately.
 type Writes struct {
-	Total   int64 `json:"writes"` // changes of ACLs too
+	Total   int64 `json:"writes"` // includes ACL changes
 	Creates int64 `json:"creates"`
 	Sets    int64 `json:"sets"`
 	Deletes int64 `json:"deletes"`
-	Bytes   int64 `json:"bytes"` // of the values
+	Bytes   int64 `json:"bytes"` // total size of the data written
 }
 
 func (w *Writes) count(c *Change) {
@@ -63,7 +63,7 @@ type SessionWrites struct {
 	Writes
 }
 
-// Summary says where writes come from. Its lists have the most writes first.
+// Summary breaks writes down by path pattern and by session. Both lists are sorted by descending write count.
 type Summary struct {
 	Patterns []PatternWrites
 	Sessions []SessionWrites
@@ -101,7 +101,7 @@ func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error)
 
 type sessionCounts map[int64]*SessionWrites
 
-// count forgets the quieter half of the sessions when there are too many.
+// count adds c to its session's totals. At maxSessionsCounted sessions, it first evicts the less active half.
 func (s sessionCounts) count(c *Change) {
 	session := s[c.Session]
 	if session == nil {

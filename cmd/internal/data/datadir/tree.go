@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The owners that are no sessions.
+// Special ephemeralOwner values that mark container and TTL znodes.
 const (
 	containerOwner = math.MinInt64
 	ttlOwner       = -1 << 56 // plus the TTL in the lower 40 bits
@@ -27,8 +27,8 @@ func (s *stat) ephemeral() bool {
 	return s.owner != 0 && s.owner != containerOwner && s.owner>>40 != ttlOwner>>40
 }
 
-// digests are two sums over all znodes. Servers hash a path in the charset of their JVM, which is UTF-8, or
-// ASCII in a container without a locale.
+// digests holds two variants of the tree digest, a sum of CRCs over all znodes. Servers hash paths in the
+// JVM's charset, which is UTF-8 (index 0) or, in a container without a locale, ASCII (index 1).
 type digests [2]uint64
 
 type znode struct {
@@ -43,7 +43,7 @@ type znode struct {
 type tree struct {
 	znodes     map[string]*znode
 	ephemerals map[int64]map[string]bool // by session
-	acls       map[string]*[]wire.ACL    // by encoding
+	acls       map[string]*[]wire.ACL    // interned ACLs, keyed by their wire encoding
 	digests    digests
 	needsValue func(path []byte) bool // whether the value of a znode is needed
 	scratch    []byte
@@ -110,7 +110,7 @@ func inASCII(path []byte) []byte {
 	}, path)
 }
 
-// updateDigests adds a znode to the digests, or with the sign -1 takes it out.
+// updateDigests adds a znode to the digests if sign is 1, and removes it if sign is -1.
 func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 	if bytes.HasPrefix(path, []byte("/zookeeper/")) {
 		return
@@ -132,8 +132,8 @@ func (t *tree) updateDigests(path []byte, n *znode, sign int64) {
 	}
 }
 
-// apply replays a transaction, and reports whether the tree was in the state before it. That need not be so
-// after a snapshot, which may have the change already.
+// apply replays a transaction, and reports whether the tree was in the state that the transaction expects. A
+// mismatch is normal just after a fuzzy snapshot, which may already contain the change.
 func (t *tree) apply(x *txn) (fits bool) {
 	fits = true
 	for i := range x.steps {
@@ -158,7 +158,7 @@ func (t *tree) applyStep(x *txn, s *step) (fits bool) {
 	}
 	n := t.znodes[string(path)]
 	if n == nil {
-		return s.op == wire.OpReconfig // servers create its znode by themselves
+		return s.op == wire.OpReconfig // servers create /zookeeper/config without a transaction
 	}
 	t.updateDigests(path, n, -1)
 	defer t.updateDigests(path, n, 1)
@@ -190,7 +190,7 @@ func (t *tree) create(path []byte, x *txn, s *step) (fits bool) {
 		t.updateDigests(above, parent, 1)
 	}
 	if n := t.znodes[string(path)]; n != nil {
-		n.acl = t.acl(s.acl) // the snapshot has written its lists before this one existed
+		n.acl = t.acl(s.acl) // the snapshot's ACL table may have been written before this ACL existed
 		return false
 	}
 	created := stat{czxid: x.zxid, mzxid: x.zxid, pzxid: x.zxid, ctime: x.millis, mtime: x.millis}

@@ -13,18 +13,18 @@ const (
 	digestVersion  = 2 // the only one that servers have used
 )
 
-// txn is a record of a log. Its bytes are valid until the next record is read.
+// txn is a decoded log record. Its byte slices are valid only until the next record is read.
 type txn struct {
 	file   string
 	offset int64
 
 	session, zxid, millis int64
 	op                    wire.Op
-	steps                 []step    // what it changes: nothing if it has failed
-	failure               wire.Code // why it has failed
-	timeout               int32     // of a new session, in milliseconds
+	steps                 []step    // znode changes; empty if the transaction failed
+	failure               wire.Code // error code of a failed transaction
+	timeout               int32     // session timeout of a createSession, in milliseconds
 
-	digest    uint64 // of the leader's tree after the transaction
+	digest    uint64 // digest of the leader's tree after the transaction
 	hasDigest bool
 }
 
@@ -33,7 +33,7 @@ type step struct {
 	op         wire.Op
 	path, data []byte
 	acl        []byte // encoded
-	version    int32  // the new one; for a create, the parent's cversion
+	version    int32  // new version; for a create, the parent's cversion
 	ephemeral  bool
 	ttl        int64
 }
@@ -42,7 +42,7 @@ func (t *txn) decode(body []byte) error {
 	d := wire.NewDecoder(body)
 	*t = txn{file: t.file, offset: t.offset, steps: t.steps[:0]}
 	t.session = d.Int64()
-	d.Int32() // the client's number for the request
+	d.Int32() // skip the cxid
 	t.zxid = d.Int64()
 	t.millis = d.Int64()
 	t.op = wire.Op(d.Int32())
@@ -71,7 +71,7 @@ func (t *txn) decode(body []byte) error {
 // is turned off.
 func (t *txn) decodeClose(d *wire.Decoder) {
 	ahead := *d
-	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // too short for two paths
+	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // unambiguous: a list of two paths would be longer
 	if d.Len() == 0 || onlyDigest {
 		return
 	}
@@ -94,7 +94,7 @@ func (t *txn) decodeMulti(d *wire.Decoder) error {
 func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 	if op == wire.OpError {
 		code := wire.Code(d.Int32())
-		if t.failure == wire.CodeOK { // the steps after the cause fail, too
+		if t.failure == wire.CodeOK { // keep the first error; later steps fail only as a consequence
 			t.failure = code
 		}
 		return d.Err()
@@ -132,7 +132,7 @@ func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 // aclEntryBytes is the length of an entry with empty strings.
 const aclEntryBytes = 12
 
-// encodedACL passes an ACL and returns its bytes.
+// encodedACL skips over an ACL and returns its encoded bytes.
 func encodedACL(d *wire.Decoder) []byte {
 	start := d.Rest()
 	for range d.Count(aclEntryBytes) {

@@ -21,10 +21,11 @@ type Import struct {
 	client  *javaconf.Client
 	secrets *Secrets
 	notes   []string
-	err     error // the first one of absolute and keep
+	err     error // first error from absolute or storeSecret
 }
 
-// Open reads the files. secrets takes the passwords in them.
+// Open parses the configuration files of a Java client. [Import.Fill] later copies their passwords to
+// secrets.
 func Open(getenv func(string) string, files []string, secrets *Secrets) (*Import, error) {
 	loader := NewLoader(getenv)
 	for _, file := range files {
@@ -58,8 +59,7 @@ func (im *Import) Fill(c *config.Context) error {
 	return im.err
 }
 
-// Notes returns what the user should know: settings without an effect, files that cannot be used, and where the
-// passwords are now.
+// Notes returns messages for the user about ineffective settings, unusable files and copied passwords.
 func (im *Import) Notes() []string { return slices.Concat(im.client.Warnings, im.notes) }
 
 func (im *Import) fillLogin(c *config.Context) error {
@@ -84,7 +84,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 		c.Auth = append(c.Auth, ops.SchemeSASL+":"+im.storeSecret("sasl", "the SASL password of "+login.User, secret))
 		return nil
 	}
-	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, whatever krb5.conf says
+	k.Canonicalize = cmp.Or(k.Canonicalize, new(true)) // Java's default, regardless of krb5.conf
 	k.Principal = cmp.Or(k.Principal, login.Principal)
 	if login.UseCache {
 		k.Cache = cmp.Or(k.Cache, im.absolute(login.Cache))
@@ -102,7 +102,8 @@ func isSASL(identity string) bool {
 	return scheme == ops.SchemeSASL || scheme == "kerberos"
 }
 
-// absolute resolves a file name as Java does, from the working directory. A ticket cache such as KEYRING:1000 stays.
+// absolute resolves a file name against the working directory, as Java does. A ticket cache name such as
+// KEYRING:1000 is returned unchanged.
 func (im *Import) absolute(name string) string {
 	kind, _, hasKind := strings.Cut(name, ":")
 	if name == "" || (hasKind && slices.Contains([]string{"DIR", "KEYRING", "KCM", "API", "MEMORY"}, kind)) {
@@ -113,7 +114,7 @@ func (im *Import) absolute(name string) string {
 	return name
 }
 
-// storeSecret stores a secret, and returns the reference to it.
+// storeSecret writes a secret to a file and returns an @FILE reference to it.
 func (im *Import) storeSecret(kind, what, secret string) string {
 	file, err := im.secrets.write(kind, what, secret)
 	im.err = cmp.Or(im.err, err)
@@ -121,8 +122,8 @@ func (im *Import) storeSecret(kind, what, secret string) string {
 	return "@" + file
 }
 
-// readNamedFile returns the content of a file that the context names. A missing file gets only a note, since a context may
-// be made before its files arrive.
+// readNamedFile reads a file that the context refers to. A failure only adds a note, since a context may be
+// created before its files are installed.
 func (im *Import) readNamedFile(what, file string) (content string, found bool) {
 	content, err := read(file)
 	if err != nil {

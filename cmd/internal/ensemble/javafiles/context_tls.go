@@ -39,8 +39,8 @@ func (im *Import) fillTLS(c *config.TLS) error {
 	return nil
 }
 
-// fillStores sets the stores that no flag has named. The context's password opens both, unless the trust store has
-// its own.
+// fillStores sets the key store and the trust store, unless flags have set them. c.Password opens both stores
+// unless c.CAPassword is set.
 func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 	if c.Cert != "" {
 		key = javaconf.Store{}
@@ -72,14 +72,14 @@ func (im *Import) fillStores(c *config.TLS, key, trust javaconf.Store) {
 		isPEM = notPEM == nil
 		return err
 	})
-	// An empty password must be stated, or that of the key store would be tried.
+	// Even an empty trust store password must be stored, or the key store's password would be used.
 	needsOwn := trust.Password != "" || trust.PasswordFile != "" || keyHasPassword
 	if c.CAPassword == "" && needsOwn && !samePassword && !isPEM {
 		c.CAPassword = im.password("trust-store", "the trust store", trust)
 	}
 }
 
-// password returns the reference to the password of a store.
+// password returns an @FILE reference to a store's password, copying the password to a file if necessary.
 func (im *Import) password(kind, what string, store javaconf.Store) string {
 	if store.PasswordFile != "" {
 		return "@" + im.absolute(store.PasswordFile)
@@ -87,7 +87,7 @@ func (im *Import) password(kind, what string, store javaconf.Store) string {
 	return im.storeSecret(kind, "the password of "+what, store.Password)
 }
 
-// checkStore opens a store, and notes why it cannot be used.
+// checkStore tries to open a store, and adds a note if that fails.
 func (im *Import) checkStore(what string, store javaconf.Store, open func(keystore.Store) error) {
 	data, found := im.readNamedFile(what, store.File)
 	if !found {

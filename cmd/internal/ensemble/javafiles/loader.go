@@ -1,5 +1,5 @@
-// Package javafiles brings the files of Java's clients and servers to commands: it reads them from disk, and turns
-// them into contexts.
+// Package javafiles reads the configuration files of Java clients and servers from disk, and converts client
+// settings into contexts.
 package javafiles
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// NewLoader returns a loader of files on disk, with the environment of the line.
+// NewLoader returns a loader that reads files from disk and environment variables through getenv.
 func NewLoader(getenv func(string) string) *javaconf.Loader {
 	return &javaconf.Loader{Getenv: getenv, Read: read}
 }
@@ -19,5 +19,5 @@ func read(name string) (string, error) {
 	return string(data), failure.Unreadable(err)
 }
 
-// Failure gives a refused setting its exit code.
+// Failure wraps the error for a rejected setting so that it maps to the exit code for bad input.
 func Failure(err error) error { return target.JavaFailure(err) }

@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// Members returns the lines of a dynamic configuration file, as a reconfiguration takes them.
+// Members reads a dynamic configuration file and returns its server, group and weight lines for a reconfig
+// request.
 func Members(file string) (lines []string, err error) {
 	text, err := plaintext.ReadFile(file, 1<<20)
 	if err != nil && !errors.Is(err, plaintext.ErrTooLarge) {
@@ -24,7 +25,7 @@ func Members(file string) (lines []string, err error) {
 		switch kind, _, _ := strings.Cut(p.Key, "."); kind {
 		case "server", "group", "weight":
 			lines = append(lines, p.Key+"="+strings.TrimSpace(p.Value))
-		case "version": // the servers choose the next one
+		case "version": // ignored: the servers assign the new version
 		default:
 			err = fmt.Errorf("line %d is no server, group or weight", p.Line)
 		}

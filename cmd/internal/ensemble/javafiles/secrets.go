@@ -18,21 +18,22 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// secretsFolder holds the copied passwords, beside the file of contexts.
+// secretsDir is the directory for copied passwords, next to config.yaml.
 const secretsFolder = "imported-secrets"
 
-// Secrets are the files with copied passwords that a change of one context may leave without a use.
+// Secrets tracks a context's copied password files while the context is changed, so that [Secrets.Prune] can
+// delete the unused ones.
 type Secrets struct {
 	dirs     config.Dirs
 	context  string
 	files    []string
-	hadFiles bool // some of them are older than this change
+	hadFiles bool // the context had such files before this change
 }
 
 // SecretsOf returns the copied passwords of a context that is about to be added, replaced or removed.
 func SecretsOf(dirs config.Dirs, name string) *Secrets {
 	s := &Secrets{dirs: dirs, context: name}
-	c, _ := dirs.Context(name) // the change reports a broken file, and a new context has no secrets
+	c, _ := dirs.Context(name) // a new context has no secrets, and a broken config.yaml is reported by the edit
 	for _, file := range secretFiles(c) {
 		if filepath.Dir(file) == s.folder() {
 			s.files = append(s.files, file)
@@ -60,7 +61,8 @@ func secretFiles(c config.Context) []string {
 	return files
 }
 
-// write stores a secret under a new name, so that the former context works until it is replaced.
+// write stores a secret in a file with a new random name, so that the old context keeps working until it is
+// replaced.
 func (s *Secrets) write(kind, what, secret string) (string, error) {
 	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
 		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only spaces, which a file cannot keep", what)
@@ -80,7 +82,8 @@ func (s *Secrets) write(kind, what, secret string) (string, error) {
 	return file, nil
 }
 
-// Prune removes the files that no context refers to. Call it after the change, also if that has failed.
+// Prune removes the tracked files that no context refers to. Call it after the change, even if the change
+// failed.
 func (s *Secrets) Prune() error {
 	if len(s.files) == 0 {
 		return nil

@@ -12,16 +12,18 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// The identities that a shell adds to its session are among the typed secrets, which its background lines get too.
+// Identities added with the shell's addauth command are stored in Credentials.Typed, which is also passed to
+// the shell's background commands.
 
-// Identity reads an identity as zkCli.sh's addauth takes it. secret may also be @FILE, env:VAR, or "" to ask for it.
+// Identity parses the arguments of zkCli.sh's addauth command. secret may also be @FILE, env:VAR, or "" to
+// prompt for it.
 func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id ops.Auth, err error) {
 	const label = "addauth"
 	id = ops.Auth{Scheme: scheme, Data: []byte(secret)}
 	switch {
 	case scheme == "sasl", scheme == schemeKerberos:
 		return id, &failure.UsageError{Reason: scheme + " logs in only when a session starts", Hint: "start the shell with --auth " + scheme}
-	case scheme == "" || strings.Contains(scheme, ":"): // it may hold the secret, which no message repeats
+	case scheme == "" || strings.Contains(scheme, ":"): // scheme may contain the secret, so do not echo it
 		return id, &failure.UsageError{Reason: "want the scheme and the secret as two words, as in: digest USER:PASSWORD"}
 	case aclparse.IsReference(secret):
 		id.Data, err = cr.secret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
@@ -31,7 +33,7 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 		id.Data, err = cr.Ask(ctx, scheme+" secret: ")
 	}
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
-		err = &failure.UsageError{Reason: "the secret of digest is USER:PASSWORD"} // servers would take it for a user
+		err = &failure.UsageError{Reason: "the secret of digest is USER:PASSWORD"} // servers would treat it as a user name
 	}
 	return id, err
 }
@@ -41,12 +43,12 @@ var withoutSecret = []string{"ip", "x509"}
 
 func addedKey(t *Target, n int) string { return fmt.Sprintf("added %d\n%s", n, t) }
 
-// Add gives an identity to all later sessions with the ensemble of t.
+// Add registers an identity for all later sessions with t.
 func (cr *Credentials) Add(t *Target, id ops.Auth) {
 	cr.Typed.Keep(addedKey(t, len(cr.added(t))), append([]byte(id.Scheme+":"), id.Data...))
 }
 
-// ForgetAdded takes back all calls of Add for t.
+// ForgetAdded removes all identities that Add registered for t.
 func (cr *Credentials) ForgetAdded(t *Target) {
 	for n := range cr.added(t) {
 		cr.Typed.Forget(addedKey(t, n))

@@ -13,14 +13,14 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// errLiteral refuses a secret on a command line, where every user of the
-// machine can read it. The message does not repeat it.
+// errLiteralSecret rejects a secret on the command line, where every local user can read it. The message does
+// not echo the secret.
 var errLiteral = &failure.UsageError{
 	Reason: "--auth: a secret has no place on a command line",
 	Hint:   "give SCHEME:@FILE, SCHEME:env:VAR, or SCHEME alone to be asked for it",
 }
 
-// CheckAuth refuses a value of --auth that holds the secret itself.
+// CheckAuth validates a value of --auth. It rejects a value that contains the secret itself.
 func CheckAuth(value string) error {
 	scheme, where, ok := strings.Cut(value, ":")
 	switch {
@@ -34,8 +34,8 @@ func CheckAuth(value string) error {
 	return nil
 }
 
-// splitIdentities splits the identities in ZOOCTL_AUTH, which have commas between them. A comma in the
-// name of a file stays.
+// splitIdentities splits the comma-separated identities in ZOOCTL_AUTH. It does not split at a comma within a
+// file name.
 func splitIdentities(value string) []string {
 	var all []string
 	for part := range strings.SplitSeq(value, ",") {
@@ -72,8 +72,8 @@ func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, e
 	return all, nil
 }
 
-// secret reads the secret that the value of a flag refers to: @FILE, env:VAR, or nothing to ask for
-// it. A typed secret is asked for once and kept under the key which.
+// secret resolves ref, which is @FILE, env:VAR, or "" to prompt the user. A typed secret is cached under
+// cacheKey, so the user is prompted only once.
 func (cr *Credentials) secret(ctx context.Context, flag, where, what, which string) ([]byte, error) {
 	if file, ok := strings.CutPrefix(where, "@"); ok {
 		data, err := secretFile(flag, file)
@@ -99,8 +99,8 @@ func (cr *Credentials) secret(ctx context.Context, flag, where, what, which stri
 	return data, err
 }
 
-// Password reads the password of a digest identity from where: @FILE, env:VAR, or "" to ask for it. The
-// secret may be the one that --auth takes, USER:PASSWORD.
+// Password reads the password of a digest identity from ref: @FILE, env:VAR, or "" to prompt for it. A USER:
+// prefix is removed, so the same secret also works for --auth.
 func (cr *Credentials) Password(ctx context.Context, user, where string) (string, error) {
 	data, err := cr.secret(ctx, "digest", where, user, "password of "+user)
 	if err == nil {
@@ -109,7 +109,8 @@ func (cr *Credentials) Password(ctx context.Context, user, where string) (string
 	return strings.TrimPrefix(string(data), user+":"), err
 }
 
-// checkPassword refuses a secret that would silently become another identity: servers accept any digest.
+// checkPassword rejects an empty secret file and a secret that contains NUL. Servers accept any digest
+// credentials, so the session would silently get the wrong identity.
 func checkPassword(flag, where string, data []byte) error {
 	switch {
 	case len(data) == 0 && where != "":
@@ -120,7 +121,8 @@ func checkPassword(flag, where string, data []byte) error {
 	return nil
 }
 
-// secretFile reads a secret from a file, without what editors add. The password of a key store may be empty.
+// secretFile reads a secret from a file, removing editor artifacts such as a trailing newline. The result may
+// be empty, which is valid for a key store password.
 func secretFile(flag, name string) ([]byte, error) {
 	data, err := readSmallFile(name)
 	if err != nil {
@@ -129,7 +131,7 @@ func secretFile(flag, name string) ([]byte, error) {
 	return plaintext.Secret(data), nil
 }
 
-// readSmallFile reads a file of a secret, a key or certificates.
+// readSmallFile reads a secret, key or certificate file of at most 1 MiB.
 func readSmallFile(name string) ([]byte, error) {
 	data, err := plaintext.ReadFile(name, 1<<20)
 	if errors.Is(err, plaintext.ErrTooLarge) {

@@ -20,8 +20,8 @@ func (e *environment) set(name, value string) {
 	}
 }
 
-// ChildEnvironment returns the environment for a command that works on t. It omits variables that hold a secret
-// only for this command line, and their identities.
+// ChildEnvironment returns the environment for a child command that uses t. Identities whose secret was typed
+// or comes from env:VAR are not passed on, and VAR is removed, unless ZOOCTL_AUTH lists the identity.
 func (r *Resolver) ChildEnvironment(t *Target) []string {
 	env := r.environmentOn(t)
 	s := t.access
@@ -37,19 +37,19 @@ func (r *Resolver) ChildEnvironment(t *Target) []string {
 	return lockenv.On(r.handDown(env, t, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
 }
 
-// ShellEnvironment returns the environment for a line of the system's shell that works on t. The user types that
-// line, so it keeps all of the user's variables.
+// ShellEnvironment returns the environment for a system shell command that uses t. The user typed that
+// command, so variables that hold secrets are kept.
 func (r *Resolver) ShellEnvironment(t *Target) []string {
 	s := t.access
 	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), r.isTyped)
 	return r.handDown(r.environmentOn(t), t, s)
 }
 
-// BackgroundEnvironment returns the environment for a process that continues this command line. That has this
-// directory and gets the typed secrets, so the settings stay as they are.
+// BackgroundEnvironment returns the environment for a background process that continues this invocation. The
+// process shares the working directory and receives the typed secrets, so the settings are passed unchanged.
 func (r *Resolver) BackgroundEnvironment(t *Target) []string {
 	settings := t.access.layer()
-	handed, _ := r.inherited() // CheckEnvironment has reported it
+	handed, _ := r.inherited() // CheckEnvironment reports the error
 	env := r.withInherited(os.Environ(), handed, t, settings, settings)
 	if c := r.Shell; c.Count() > 0 && r.Named.Count() == 0 {
 		env = append(env, "ZOOCTL_SERVERS="+c.Servers, "ZOOCTL_CLUSTER="+c.Cluster, "ZOOCTL_CONTEXT="+c.Context)
@@ -57,7 +57,8 @@ func (r *Resolver) BackgroundEnvironment(t *Target) []string {
 	return env
 }
 
-// isExported reports whether ZOOCTL_AUTH has an identity: the user then wants all commands to have it.
+// isExported reports whether ZOOCTL_AUTH lists identity, which means that the user wants all commands to use
+// it.
 func (r *Resolver) isExported(identity string) bool {
 	return slices.Contains(splitIdentities(r.Getenv(VariableOf("auth"))), identity)
 }
@@ -67,7 +68,7 @@ func (r *Resolver) isTyped(identity string) bool {
 	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !r.isExported(identity)
 }
 
-// environmentOn returns this process's environment with the servers and the guards of t.
+// baseEnvironment returns this process's environment plus the servers and safeguards of t.
 func (r *Resolver) environmentOn(t *Target) environment {
 	env := environment(os.Environ())
 	env.set("ZOOCTL_SERVERS", t.String())
@@ -78,21 +79,23 @@ func (r *Resolver) environmentOn(t *Target) environment {
 	return env
 }
 
-// handDown adds the settings s of t to the environment of a child, which may change its directory.
+// passSettings adds s, the settings for t, to a child's environment. File names are made absolute because the
+// child may change directory.
 func (r *Resolver) handDown(env environment, t *Target, s Settings) []string {
 	if UsesTLS(s.TLS) {
 		s.On = new(true)
 	}
-	portable, _ := s.absolute() // the child reports a setting that is wrong
+	portable, _ := s.absolute() // the child reports invalid settings
 	shown := portable
 	shown.Auth = s.Auth   // scripts see the identities as they were given
-	h, _ := r.inherited() // CheckEnvironment has reported it
+	h, _ := r.inherited() // CheckEnvironment reports the error
 	h.Named = ensembleIn(os.Getenv)
 	h.Named.Servers = t.String()
 	return r.withInherited(env, h, t, portable.layer(), shown.layer())
 }
 
-// withInherited adds settings for the ensemble t to h, puts that into env, and sets their variables to shown.
+// withInherited adds t's settings to h and stores the result in env as ZOOCTL_INHERITED. It also sets each
+// setting's own variable, such as ZOOCTL_AUTH, to the value in shown.
 func (r *Resolver) withInherited(env environment, h inherited, t *Target, settings, shown Layer) []string {
 	next := inherited{Variables: map[string]shownVariable{}, Named: h.Named}
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
@@ -107,7 +110,7 @@ func (r *Resolver) withInherited(env environment, h inherited, t *Target, settin
 			next.Variables[variable] = v
 		}
 	}
-	text, _ := json.Marshal(next) // it has only strings
+	text, _ := json.Marshal(next) // cannot fail for strings
 	env.set(envInherited, string(text))
 	return env
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// envGuards passes the guards of contexts to child processes, which know only the servers. Each line has
-// "read-only" or "protected", a blank, and the servers.
+// envSafeguards is the environment variable that passes a context's safeguards to child processes, which know
+// only the servers. Each line is "read-only" or "protected", a space, and a connection string.
 const envGuards = "ZOOCTL_GUARDS"
 
-// GuardEnvironment returns the variables that make the guards of the line hold in a child that works on t. The
-// user's yes to the line covers its children: they cannot ask while a job runs.
+// GuardEnvironment returns the environment variables that apply this invocation's safeguards (--read-only,
+// --protected) to a child that uses t. The user's confirmation also covers children, because they cannot
+// prompt while a job runs.
 func (r *Resolver) GuardEnvironment(t *Target) []string {
 	if r.ReadOnly {
 		return []string{VariableOf("read-only") + "=true"}
@@ -32,8 +33,8 @@ func (r *Resolver) GuardEnvironment(t *Target) []string {
 	return []string{envGuards + "=" + strings.Join(append(lines, guard), "\n")}
 }
 
-// inheritGuards applies the guards of parent processes to a target that shares znodes with theirs. A context
-// has guards of its own.
+// inheritSafeguards applies the safeguards of parent processes to t if it shares znodes with their targets. A
+// context is exempt because it defines its own safeguards.
 func (r *Resolver) inheritGuards(t *Target) {
 	if t.Context != "" {
 		return

@@ -12,7 +12,7 @@ import (
 type Credentials struct {
 	Getenv func(string) string
 	Notice func(string)
-	// Ask reads a secret on the terminal without showing it; nil if there is no terminal.
+	// Ask prompts for a secret on the terminal with echo disabled. It is nil if there is no terminal.
 	Ask   func(ctx context.Context, prompt string) ([]byte, error)
 	Typed TypedSecrets
 }
@@ -24,7 +24,8 @@ type TypedSecrets interface {
 	Forget(key string)
 }
 
-// Config returns the configuration of a session with t. Each call reads the files again, until [Credentials.Pin].
+// Config returns the session configuration for t. Each call rereads the credential files, unless
+// [Credentials.Pin] was called.
 func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err error) {
 	if t.pinned != nil {
 		return *t.pinned, nil
@@ -49,8 +50,9 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 	return c, err
 }
 
-// Pin fixes the configuration of all later sessions with t, for a process that leaves its working folder and closes
-// its descriptors. Connections still read renewed files, by their absolute names.
+// Pin caches the configuration for all later sessions with t. A process calls it before changing directory
+// and closing its file descriptors. New connections still pick up rotated credential files through their
+// absolute paths.
 func (cr *Credentials) Pin(ctx context.Context, t *Target) error {
 	c, err := cr.Config(ctx, t)
 	if err != nil {

@@ -15,8 +15,9 @@ import (
 // parentACL is the value of --default-acl that gives each new znode the ACL of its parent.
 const parentACL = "parent"
 
-// parseDefaultACL reads the entries of --default-acl. Digest entries keep their references to passwords, with
-// absolute file names. Errors do not repeat the text, which may hold a password.
+// parseDefaultACL parses the entries of --default-acl. Password references in digest entries are not
+// resolved, but their file names are made absolute. Errors do not echo the text, which may contain a
+// password.
 func parseDefaultACL(text string) ([]wire.ACL, error) {
 	if text == "" || text == parentACL {
 		return nil, nil
@@ -36,7 +37,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	e, err := aclparse.Parse(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
 	switch {
-	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot be asked
+	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot prompt for the password
 		return e, errors.New("want digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
 	case err != nil, e.Scheme == "auth" && e.ID != "": // servers ignore that id, so mistyped permissions would grant everything
 		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
@@ -75,7 +76,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	}
 	c.DefaultACL = entries
 	c.ParentACL = text == parentACL
-	var warned sync.Map // a service creates znodes again and again, also with later sessions
+	var warned sync.Map // warn only once, since a service keeps creating znodes across sessions
 	c.OnMessage = func(line string) {
 		if _, repeated := warned.LoadOrStore(line, true); !repeated {
 			cr.Notice(line)

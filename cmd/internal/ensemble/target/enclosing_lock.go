@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
-// LockTarget returns the settings for the ensemble of a lock. Identities go only to the servers that they were
-// given for. own is the target of the line, or nil.
+// LockTarget returns the target for e, the ensemble of a lock inherited from a parent process. Credentials
+// are sent only to the ensemble that they were given for. own is this invocation's target, or nil.
 func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Target) (*Target, error) {
 	t, err := r.find(ctx, Ensemble{Servers: e.Servers})
 	if err != nil {
@@ -25,7 +25,7 @@ func (r *Resolver) LockTarget(ctx context.Context, e lockenv.Ensemble, own *Targ
 			t = named
 		}
 	}
-	h, _ := r.inherited() // CheckEnvironment has reported it
+	h, _ := r.inherited() // CheckEnvironment reports the error
 	if settings, ok := h.settingsFor(t); ok {
 		t.access.overrule(settings)
 	} else if t.Context == "" && r.Getenv("ZOOCTL_SERVERS") == e.Servers { // the parent is an older zooctl

@@ -13,9 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ConfigureAsJava changes cfg by the settings of a Java client: the -D flags in CLIENT_JVMFLAGS, KAFKA_OPTS and
-// their like, these properties files, and the JAAS file that they name. It refuses security settings that it cannot
-// honour.
+// ConfigureAsJava applies a Java client's settings to cfg. They come from the -D flags in variables such as
+// CLIENT_JVMFLAGS and KAFKA_OPTS, the given properties files, and the JAAS file that these refer to.
+// Unsupported security settings are rejected.
 func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	client, err := cr.javaClient(files)
 	if err != nil {
@@ -25,7 +25,7 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	if err != nil {
 		return JavaFailure(err)
 	}
-	if conn.MaxBuffer > ops.MaxRequest { // in Java, a smaller one limits only replies
+	if conn.MaxBuffer > ops.MaxRequest { // in Java, a smaller jute.maxbuffer limits only replies
 		cfg.MaxBuffer = conn.MaxBuffer
 	}
 	if conn.SetACL {
@@ -45,8 +45,8 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	return nil
 }
 
-// JavaTLS returns the TLS settings of a Java client: those in a properties file, if one is named, and the -D flags
-// in the environment. If they do not turn TLS on, it returns usual.
+// JavaTLS returns a Java client's TLS settings, read from the optional properties file and the -D flags in
+// the environment. If these do not enable TLS, it returns fallback.
 func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	var files []string
 	if file != "" {
@@ -76,7 +76,7 @@ func (cr *Credentials) javaClient(files []string) (*javaconf.Client, error) {
 	return loader.Client()
 }
 
-// JavaFailure gives a refused setting its exit code.
+// JavaFailure wraps the error for a rejected Java setting so that it maps to the exit code for bad input.
 func JavaFailure(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok && bad.Err == nil {
 		return errtext.New(failure.ErrInput, "%s", bad)
@@ -105,7 +105,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 		return nil, err
 	}
 	c := &ops.TLS{}
-	if !on { // a variable of zooctl has turned TLS on
+	if !on { // zooctl's own environment variables enabled TLS
 		*c = *usual
 	}
 	if t.Versions != "" {
@@ -168,7 +168,7 @@ func applyLogin(cfg *ops.Config, login javaconf.Login) {
 	if login.IsKerberos() {
 		cfg.Kerberos = &ops.Kerberos{
 			Keytab: login.Keytab, CacheFirst: login.UseCache && login.Keytab != "", Cache: login.Cache, Principal: login.Principal,
-			Canonicalize: new(true), // Java's default, whatever krb5.conf says
+			Canonicalize: new(true), // Java's default, regardless of krb5.conf
 		}
 	}
 	if k := cfg.Kerberos; k != nil {

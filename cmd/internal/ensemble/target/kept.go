@@ -8,17 +8,17 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Kept is what a shell or browse knew when its ensemble was chosen. Other processes may
-// change the files that it came from.
+// Kept is a snapshot of the ensemble selection, taken when the shell or the browse command chose its
+// ensemble. It keeps the selection stable if other processes change the configuration files.
 type Kept struct {
 	Ensemble Ensemble
-	stored   bool            // 'context use' had chosen it
-	Demo     bool            // it is the ensemble that a demo has started with
-	former   string          // the cluster to name when nothing is chosen any more
+	stored   bool            // the ensemble was chosen by 'context use'
+	Demo     bool            // the ensemble is the demo's initial ensemble
+	former   string          // cluster to mention in the error if nothing is selected any more
 	context  *config.Context // the definition of Ensemble.Context
 }
 
-// Keep returns what a shell has to remember to go on with e.
+// Keep returns the snapshot that a shell needs to continue using e.
 func (r *Resolver) Keep(e Ensemble) *Kept {
 	kept := &Kept{}
 	if e.Context != "" {
@@ -32,8 +32,8 @@ func (r *Resolver) Keep(e Ensemble) *Kept {
 	return kept
 }
 
-// KeepChosen is [Resolver.Keep] for the present choice. It returns nil if that is kept already or has an error, which
-// the next command reports. named is false for the default ensemble.
+// KeepChosen calls [Resolver.Keep] for the current selection. It returns nil if the selection is already
+// kept, or on an error, which the next command reports. named is false for the default ensemble.
 func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
 	chosen, stored, err := r.Choose()
 	if err != nil || (r.Kept != nil && chosen == r.Shell) {
@@ -49,7 +49,7 @@ func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
 	return kept, named
 }
 
-// NamedEnsemble returns the context with a name, or else the local cluster.
+// NamedEnsemble looks name up as a context, and then as a local cluster.
 func (r *Resolver) NamedEnsemble(name string) (Ensemble, error) {
 	_, err := r.dirs().Context(name)
 	if errors.Is(err, config.ErrNoContext) && name != "" {
@@ -60,8 +60,8 @@ func (r *Resolver) NamedEnsemble(name string) (Ensemble, error) {
 	return Ensemble{Context: name}, err
 }
 
-// ContextNamed returns the definition of a context. The context of a shell keeps its servers when
-// the file changes, but a restriction that was added holds at once.
+// ContextNamed returns the definition of a context. A shell's current context ignores later edits to
+// config.yaml, except that newly added safeguards apply immediately.
 func (r *Resolver) ContextNamed(name string) (config.Context, error) {
 	now, err := r.dirs().Context(name)
 	kept := r.Kept

@@ -11,8 +11,8 @@ import (
 // schemeKerberos is the scheme of --auth that logs in with a ticket cache or a keytab.
 const schemeKerberos = "kerberos"
 
-// KerberosLogin returns the login that the identities and settings of a context describe, or nil if no identity
-// is kerberos or kerberos:@KEYTAB. With both, the ticket cache goes first.
+// KerberosLogin builds the Kerberos login from a context's identities and settings. It returns nil if auth
+// contains neither kerberos nor kerberos:@KEYTAB. If it contains both, the ticket cache is tried first.
 func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 	var cache bool
 	var keytab string
@@ -31,7 +31,7 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 	}
 }
 
-// checkKerberos refuses identities that cannot be used together with Kerberos.
+// checkKerberos rejects multiple keytabs, and Kerberos combined with a SASL password.
 func checkKerberos(auth []string) error {
 	var keytabs, passwords int
 	for _, value := range auth {

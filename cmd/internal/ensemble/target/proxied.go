@@ -16,8 +16,9 @@ func (t *Target) Through(addresses []string, readOnly bool) *Target {
 	return &through
 }
 
-// ProxiedEnvironment returns the environment for a command that works on a target of [Target.Through]. direct is
-// the one that it would get without the proxy: those settings and guards still hold for the servers themselves.
+// ProxiedEnvironment returns the environment for a command that connects through a proxy, using a target from
+// [Target.Through]. direct is the environment that the command would get without the proxy. Its settings and
+// safeguards still apply to the real servers.
 func ProxiedEnvironment(direct []string, through *Target) []string {
 	getenv := func(name string) string { return lockenv.Lookup(direct, name) }
 	r := Resolver{Getenv: getenv, ReadOnly: getenv(VariableOf("read-only")) == "true", Confirmed: !through.ReadOnly}
@@ -27,14 +28,15 @@ func ProxiedEnvironment(direct []string, through *Target) []string {
 	return env
 }
 
-// The variables that tell a command below a proxy where it is.
+// Environment variables for a command that connects through a proxy.
 const (
 	envProxy = "ZOOCTL_PROXY_SERVERS"
-	// EnvDirect has the servers behind the proxy.
+	// EnvDirect holds the connection string of the servers behind the proxy.
 	EnvDirect = "ZOOCTL_DIRECT_SERVERS"
 )
 
-// BehindProxy returns the ensemble that a connection string stands for: itself, unless it is that of the enclosing proxy.
+// BehindProxy returns the real servers if servers is the connection string of a parent process's proxy.
+// Otherwise it returns servers unchanged.
 func BehindProxy(getenv func(string) string, servers string) string {
 	if servers != "" && servers == getenv(envProxy) {
 		return cmp.Or(getenv(EnvDirect), servers)

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// renewable returns the name by which each connection, and the guard, can read a file again. It returns "" for what
-// can be read only once or only by this process: a pipe, or a descriptor such as /dev/stdin.
+// rereadablePath returns an absolute path from which later connections and the watchdog can reread file. It
+// returns "" if the file can be read only once or only by this process, such as a pipe or /dev/stdin.
 func renewable(file string) string {
 	info, err := os.Stat(file)
 	if err != nil || !info.Mode().IsRegular() {
@@ -25,7 +25,7 @@ func renewable(file string) string {
 	return file
 }
 
-// fileOf returns the file in the place of a secret, or "" if that is not @FILE.
+// fileOf returns FILE for a secret reference of the form @FILE, and "" otherwise.
 func fileOf(where string) string {
 	if file, isFile := strings.CutPrefix(where, "@"); isFile {
 		return file
@@ -33,7 +33,7 @@ func fileOf(where string) string {
 	return ""
 }
 
-// renewableStore returns where a store has come from, or nil if it cannot be read again.
+// rereadableStore returns the files and password needed to reload s, or nil if it cannot be reread.
 func renewableStore(s keystore.Store, passwordFile string) *ops.KeyStore {
 	store := &ops.KeyStore{File: renewable(s.Name), KeyFile: renewable(s.KeyName), Type: s.Type, Password: s.Password, PasswordFile: renewable(passwordFile)}
 	if store.File == "" || (store.KeyFile == "" && s.KeyName != "") {

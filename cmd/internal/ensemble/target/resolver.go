@@ -1,5 +1,5 @@
-// Package target decides which ensemble a command works on, with which credentials, and what the programs that it
-// starts inherit of both. [Resolver] finds the [Target]; [Credentials] reads its secrets.
+// Package target determines which ensemble and credentials a command uses, and how they are passed to child
+// processes. [Resolver] finds the [Target], and [Credentials] reads its secrets.
 package target
 
 import (
@@ -17,27 +17,28 @@ import (
 
 const chooseCluster hints.Hint = "`zooctl cluster use NAME` chooses another cluster, `zooctl cluster up {name}` starts this one, and --servers {servers} names other servers"
 
-// Resolver has all that bears on the choice of an ensemble and its settings.
+// Resolver selects an ensemble and its settings from flags, shell state, environment variables and stored
+// contexts.
 type Resolver struct {
 	Getenv func(string) string
-	Named  Ensemble     // by the flags of the line
-	Shell  Ensemble     // chosen for the lines of a shell
-	Kept   *Kept        // nil outside a shell and browse
-	Flags  []BoundFlags // of the enclosing lines, the outermost first, and then of this line
+	Named  Ensemble     // selected by this invocation's flags
+	Shell  Ensemble     // selected in the zooctl shell
+	Kept   *Kept        // nil except in the shell and the browse command
+	Flags  []BoundFlags // flags of the enclosing invocations, outermost first, and then of this one
 
 	ConnectTimeout, SessionTimeout Timeout
 	ReadOnly                       bool // --read-only
-	Confirmed                      bool // the user has agreed to the writes of the line
+	Confirmed                      bool // the user has confirmed this invocation's writes
 }
 
-// Timeout is the value of a flag. If it is not given, the value of a context goes first.
+// Timeout is the value of a timeout flag. Unless Given is true, a context's setting takes precedence.
 type Timeout struct {
 	Value time.Duration
 	Given bool
 }
 
-// Resolve returns the ensemble that [Resolver.Choose] names, with its settings. If nothing is chosen, that is the
-// default port of this machine, unless the chosen cluster has been brought down.
+// Resolve returns the target for a result of [Resolver.Choose]. If nothing is chosen, it defaults to
+// 127.0.0.1:2181, but fails if the previously chosen cluster was brought down.
 func (r *Resolver) Resolve(ctx context.Context, chosen Ensemble) (*Target, error) {
 	t, err := r.find(ctx, chosen)
 	if err != nil {
@@ -47,9 +48,14 @@ func (r *Resolver) Resolve(ctx context.Context, chosen Ensemble) (*Target, error
 	return t, nil
 }
 
-// Choose returns the first of these that names an ensemble: a flag of the line; the shell; ZOOCTL_SERVERS,
-// ZOOCTL_CLUSTER or ZOOCTL_CONTEXT; the choice that 'use' or 'cluster up' has stored. stored reports that it is a
-// context from the last of these.
+// Choose returns the selected ensemble. In order of precedence, it comes from:
+//
+//   - this invocation's flags
+//   - the shell
+//   - ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT
+//   - the choice stored by 'use' or 'cluster up'
+//
+// stored is true if the result is a context that comes from the stored choice.
 func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
 	if r.Named.Count() > 0 {
 		return r.Named, false, nil
@@ -60,7 +66,7 @@ func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
 	if named := r.namedByVariables(); named.Count() > 0 {
 		return named, false, nil
 	}
-	if r.Kept != nil { // what is stored now may be the choice of another process
+	if r.Kept != nil { // ignore the stored choice, which another process may have changed
 		return Ensemble{}, false, nil
 	}
 	current, err := r.dirs().Current()
@@ -102,7 +108,7 @@ func (r *Resolver) defaultTarget(ctx context.Context) (*Target, error) {
 	}
 }
 
-// find turns a choice into the ensemble that it names.
+// find looks up the target for c, without applying flags or environment variables.
 func (r *Resolver) find(ctx context.Context, c Ensemble) (*Target, error) {
 	switch {
 	case c.Count() == 0:
@@ -153,7 +159,7 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	}, nil
 }
 
-// apply lets flags and the environment overrule what a context says.
+// apply overrides t's context settings with flags and environment variables.
 func (r *Resolver) apply(ctx context.Context, t *Target) {
 	t.WaitsForStart = r.ConnectTimeout.Given || t.ConnectTimeout != 0
 	if r.ConnectTimeout.Given || t.ConnectTimeout == 0 {

@@ -11,26 +11,27 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Forever is the time that services wait for servers.
+// Forever is an effectively infinite timeout, which long-running commands use to wait for servers.
 const Forever = time.Duration(math.MaxInt64)
 
-// Sessions opens the sessions of work that outlasts them. The loop continues the work with a new one, and its
-// user closes it. A library that has a loop of its own gets Open or OpenForWatch, and closes what they return.
+// Sessions opens sessions for work that must survive session loss. The embedded Loop continues the work on a
+// new session, and the caller must close it. A library with its own reconnect loop is given Open or
+// OpenForWatch instead, and closes the connections itself.
 type Sessions struct {
 	session.Loop[*ops.Conn]
 
 	Config         func(context.Context) (ops.Config, error) // called for the first session
-	AllowDeparture func(*ops.Conn)                           // lets a line that is told to end close the session if it has no server
-	WaitLeft       func(time.Duration) time.Duration         // what remains of a wait after connecting
+	AllowDeparture func(*ops.Conn)                           // lets an interrupted command close the session while it is disconnected
+	WaitLeft       func(time.Duration) time.Duration         // subtracts the time spent connecting from a wait limit
 
 	config    atomic.Pointer[ops.Config]
 	hasDialed atomic.Bool
 	wasOpen   bool // the loop has had a session
 }
 
-// RunFor is Run and Close, with a time to wait, which ends the context of f with the reason timeout. The time
-// covers the connection, but a server that is up has --connect-timeout to open the session, however short the
-// wait. A wait of 0 has no end.
+// RunFor calls Run and then Close. After wait, f's context is cancelled with timeout as its cause. A wait of
+// 0 means no limit. Connecting counts towards wait, but a running server always gets the full
+// --connect-timeout to open the session.
 func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
 	defer s.Close()
 	if _, err := s.Conn(ctx); err != nil {
@@ -41,7 +42,8 @@ func (s *Sessions) RunFor(ctx context.Context, wait time.Duration, timeout error
 	return s.Run(waiting, func(conn *ops.Conn) error { return f(waiting, conn) })
 }
 
-// Repeat calls f, and again after each error that mayRepeat accepts: on the same session while that lasts.
+// Repeat calls f and retries after each error that mayRepeat accepts. It opens a new session only if the
+// current one is lost.
 func (s *Sessions) Repeat(ctx context.Context, mayRepeat func(*ops.Conn, error) bool, f func(*ops.Conn) error) error {
 	s.IsLost = func(conn *ops.Conn, err error) bool { return mayRepeat(conn, err) && conn.Err() != nil }
 	return s.Run(ctx, func(conn *ops.Conn) error {
@@ -49,13 +51,13 @@ func (s *Sessions) Repeat(ctx context.Context, mayRepeat func(*ops.Conn, error) 
 	})
 }
 
-// Open opens a session. Several goroutines may call it.
+// Open opens a session. It is safe for concurrent use.
 func (s *Sessions) Open(ctx context.Context) (*ops.Conn, error) {
 	return s.OpenWith(ctx, func(*ops.Config) {})
 }
 
-// OpenForLoop is the Dial of the loop. Once a server was reached the settings are right, so it waits for the
-// servers to come back.
+// OpenForLoop is the dial function of the embedded Loop. A first successful session proves that the settings
+// are right, so later calls wait indefinitely for the servers to come back.
 func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	conn, err := s.OpenWith(ctx, func(c *ops.Config) {
 		if c.NoServer = waiting; s.wasOpen {
@@ -71,8 +73,8 @@ func (s *Sessions) OpenForLoop(ctx context.Context, waiting func(error)) (*ops.C
 	return conn, err
 }
 
-// OpenForWatch is the Dial of package watch. It waits for starting servers only the first time: a watcher
-// repeats and reports what fails later.
+// OpenForWatch is the dial function for package watch. Only the first call waits for servers to start,
+// because the watcher retries and reports later failures itself.
 func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, error) {
 	return s.OpenWith(ctx, func(c *ops.Config) {
 		if c.Seen = seen; s.hasDialed.Load() {
@@ -88,7 +90,7 @@ func (s *Sessions) OpenForWatch(ctx context.Context, seen int64) (*ops.Conn, err
 	})
 }
 
-// OpenWith is Open with the settings as adjust leaves them.
+// OpenWith is like Open, but lets adjust modify the configuration for this session.
 func (s *Sessions) OpenWith(ctx context.Context, adjust func(*ops.Config)) (*ops.Conn, error) {
 	if s.config.Load() == nil {
 		c, err := s.Config(ctx)

@@ -13,8 +13,9 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/kerberos"
 )
 
-// Settings has the settings that belong to one ensemble and must reach no other. It holds the places of secrets,
-// never secrets. Each field has a flag, a variable and a field of contexts, all named by its tag.
+// Settings holds the settings that are specific to one ensemble and must not leak to another. It contains
+// references to secrets, never the secrets. Each field corresponds to a flag, an environment variable and a
+// context field, whose names derive from its yaml tag.
 type Settings struct {
 	Auth       []string    `yaml:"auth"`
 	DefaultACL string      `yaml:"default_acl"`
@@ -52,7 +53,7 @@ func SettingFlags() (names []string) {
 	return names
 }
 
-// Layer has some Settings, by the names of their flags and as those take them. Only auth has several
+// Layer is a partial set of Settings. It maps flag names to values in flag syntax. Only auth can have several
 // values.
 type Layer map[string][]string
 
@@ -77,13 +78,13 @@ func (s Settings) layer() Layer {
 	return l
 }
 
-// overrule replaces the settings that a layer has. Their flags have checked the values.
+// override replaces the settings that are present in l. Flag parsing has already validated the values.
 func (s *Settings) overrule(l Layer) {
 	if len(l) == 0 {
 		return
 	}
 	if len(l["tls-cert"]) > 0 {
-		s.Key = "" // it belongs to the former certificate
+		s.Key = "" // the key belongs to the certificate being replaced
 	}
 	for name, field := range s.fields() {
 		values := l[name]
@@ -114,7 +115,7 @@ func (l Layer) StoreIn(c *config.Context) error {
 	return err
 }
 
-// absolute returns the settings in a form that works in every directory.
+// absolute returns a copy of s with all file names made absolute.
 func (s Settings) absolute() (Settings, error) {
 	var failed error
 	change := func(value *string, to func(string) (string, error)) {

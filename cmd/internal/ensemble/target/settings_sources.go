@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// applyAccess overrules the settings of t's context. From the weakest to the strongest, the sources are the
-// environment, the flags of an enclosing shell, and those of the line.
+// applySettings overrides the settings from t's context. In increasing precedence, the sources are the
+// environment, the flags of an enclosing shell, and this invocation's flags.
 func (r *Resolver) applyAccess(ctx context.Context, t *Target) {
 	t.access.overrule(r.environmentFor(t))
 	for _, flags := range r.Flags {
@@ -42,7 +42,8 @@ func (r *Resolver) isEnsembleOf(ctx context.Context, flags BoundFlags, t *Target
 	return err == nil && t.isAmong(owner.Servers)
 }
 
-// isAmong reports whether all servers of t are in a list. One other server would get the secrets, too.
+// isAmong reports whether all of t's servers are in servers. An overlap is not enough, because any additional
+// server would also receive the secrets.
 func (t *Target) isAmong(servers []string) bool {
 	return !slices.ContainsFunc(t.Servers, func(s string) bool { return !slices.Contains(servers, s) })
 }
@@ -50,14 +51,15 @@ func (t *Target) isAmong(servers []string) bool {
 // envInherited passes [inherited] to child processes, as JSON.
 const envInherited = "ZOOCTL_INHERITED"
 
-// inherited is what the zooctl processes above this one have handed down.
+// inherited holds the settings passed down by ancestor zooctl processes.
 //
-// A parent also shows its settings in variables such as ZOOCTL_AUTH, for scripts. A user's own variable holds for
-// every ensemble, so a child has to tell the two apart.
+// A parent also exports its settings in variables such as ZOOCTL_AUTH, for scripts. Those values apply only
+// to the parent's ensemble, whereas a value set by the user applies to every ensemble. Variables lets a child
+// distinguish the two.
 type inherited struct {
 	Ensembles []inheritedEnsemble      `json:"ensembles"` // the outermost first
 	Variables map[string]shownVariable `json:"variables,omitempty"`
-	Named     Ensemble                 `json:"named,omitzero"` // the variables that name an ensemble, as the parent left them
+	Named     Ensemble                 `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
 }
 
 type inheritedEnsemble struct {
@@ -66,9 +68,9 @@ type inheritedEnsemble struct {
 	Settings Layer    `json:"settings,omitempty"`
 }
 
-// shownVariable is the variable of a setting.
+// exportedVariable records how a parent changed the environment variable of a setting.
 type shownVariable struct {
-	Shown string `json:"shown,omitempty"` // the parent's value; any other is from a script in between
+	Shown string `json:"shown,omitempty"` // the parent's value; a different value was set by an intermediate script
 	Own   string `json:"own,omitempty"`   // the user's value, which the parent has replaced
 }
 
@@ -80,15 +82,16 @@ func (r *Resolver) inherited() (h inherited, err error) {
 	return h, nil
 }
 
-// CheckEnvironment fails if what a parent has handed down cannot be read.
+// CheckEnvironment returns an error if ZOOCTL_INHERITED cannot be parsed.
 func (r *Resolver) CheckEnvironment() error {
 	_, err := r.inherited()
 	return err
 }
 
-// UserValues returns the values that the user's own variable has for a global flag, and not a parent's.
+// UserValues returns the values that the user set in a global flag's environment variable, ignoring values
+// exported by a parent zooctl.
 func (r *Resolver) UserValues(flag string) []string {
-	h, _ := r.inherited() // CheckEnvironment reports it
+	h, _ := r.inherited() // CheckEnvironment reports the error
 	variable := VariableOf(flag)
 	if value := h.own(variable, r.Getenv(variable)); value != "" {
 		return r.variableValues(flag, value)
@@ -96,11 +99,12 @@ func (r *Resolver) UserValues(flag string) []string {
 	return nil
 }
 
-// namedByVariables returns what ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT name. A parent sets the first for
-// its children, which must not hide a cluster or a context that a script has named since.
+// namedByVariables returns the ensemble selected by ZOOCTL_SERVERS, ZOOCTL_CLUSTER or ZOOCTL_CONTEXT, in that
+// order. As an exception, a ZOOCTL_SERVERS set by a parent zooctl does not override a cluster or context that
+// a script selected afterwards.
 func (r *Resolver) namedByVariables() Ensemble {
 	named := ensembleIn(r.Getenv)
-	h, _ := r.inherited() // CheckEnvironment reports it
+	h, _ := r.inherited() // CheckEnvironment reports the error
 	if parent := h.Named; named.Servers != "" && named.Servers == parent.Servers {
 		switch {
 		case named.Cluster != "" && named.Cluster != parent.Cluster:
@@ -122,7 +126,8 @@ func ensembleIn(getenv func(string) string) Ensemble {
 	return Ensemble{Servers: getenv("ZOOCTL_SERVERS"), Cluster: getenv("ZOOCTL_CLUSTER"), Context: getenv("ZOOCTL_CONTEXT")}
 }
 
-// settingsFor returns the settings that were handed down for t. A context gets only its own.
+// settingsFor returns the inherited settings for t. If t is a context, only settings for the same context
+// match.
 func (h inherited) settingsFor(t *Target) (Layer, bool) {
 	for _, e := range slices.Backward(h.Ensembles) {
 		if t.isAmong(e.Servers) && (t.Context == "" || t.Context == e.Context) {
@@ -132,7 +137,8 @@ func (h inherited) settingsFor(t *Target) (Layer, bool) {
 	return nil, false
 }
 
-// own returns the user's value of a variable that is now value.
+// userValue returns the user's value of a variable, given its current value. It undoes a parent's
+// replacement.
 func (h inherited) own(variable, value string) string {
 	if v := h.Variables[variable]; value == v.Shown {
 		return v.Own
@@ -140,10 +146,11 @@ func (h inherited) own(variable, value string) string {
 	return value
 }
 
-// environmentFor returns the settings that the environment has for t: those of a parent if t is its ensemble, and
-// else the user's variables. A variable that a script has changed or removed since overrules the parent.
+// environmentFor returns the environment's settings for t: a parent's settings if the parent used the same
+// ensemble, and otherwise the user's variables. A variable that a script has since changed or unset overrides
+// the parent.
 func (r *Resolver) environmentFor(t *Target) Layer {
-	h, _ := r.inherited() // CheckEnvironment reports it
+	h, _ := r.inherited() // CheckEnvironment reports the error
 	handed, same := h.settingsFor(t)
 	l := Layer{}
 	maps.Copy(l, handed)
@@ -161,7 +168,7 @@ func (r *Resolver) environmentFor(t *Target) Layer {
 	return l
 }
 
-// variableValues returns the values of a flag in its variable.
+// variableValues converts the value of a flag's environment variable into flag values.
 func (r *Resolver) variableValues(flag, value string) []string {
 	values := []string{value}
 	if flag == "auth" {

@@ -16,10 +16,10 @@ const (
 	createChroot hints.Hint = "the chroot {chroot} is missing: `zooctl create -p PATH` creates it with its first znode"
 )
 
-// Ensemble names an ensemble in one of three ways.
+// Ensemble identifies an ensemble by connection string, local cluster name or context name.
 type Ensemble struct{ Servers, Cluster, Context string }
 
-// Count returns in how many ways c names an ensemble.
+// Count returns the number of fields that are set.
 func (c Ensemble) Count() int {
 	n := 0
 	for _, s := range []string{c.Servers, c.Cluster, c.Context} {
@@ -34,7 +34,7 @@ func (c Ensemble) Count() int {
 type Target struct {
 	Servers             []string
 	Chroot              string
-	Cluster, Context    string // the name of one of them, if the ensemble was named so
+	Cluster, Context    string // set if the ensemble was selected by cluster or context name
 	ReadOnly, Protected bool
 	ConnectTimeout      time.Duration
 	SessionTimeout      time.Duration // 0 is the default
@@ -45,7 +45,7 @@ type Target struct {
 	pinned *ops.Config // see Credentials.Pin
 }
 
-// Label is the target in a message: "cluster dev", "context prod", or else the servers.
+// Label describes the target for messages: "cluster dev", "context prod", or the connection string.
 func (t *Target) Label() string {
 	switch {
 	case t.Cluster != "":
@@ -56,7 +56,7 @@ func (t *Target) Label() string {
 	return t.typed
 }
 
-// Name is the target in a question: "the protected context prod".
+// Name describes the target for confirmation prompts, such as "the protected context prod".
 func (t *Target) Name() string {
 	if t.Protected {
 		return "the protected " + t.Label()
@@ -67,10 +67,10 @@ func (t *Target) Name() string {
 // MaxBuffer returns the servers' jute.maxbuffer, or 0 for the default.
 func (t *Target) MaxBuffer() int { return int(t.access.MaxBuffer) }
 
-// String is the target as --servers takes it.
+// String returns the target's connection string.
 func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }
 
-// Hint says what to do about a failure, if that depends on the ensemble.
+// Hint returns a target-specific hint for err, or "" if there is none.
 func (t *Target) Hint(err error, path string) string {
 	switch {
 	case t.Cluster != "" && errors.Is(err, ops.ErrNoServer) && !errors.Is(err, session.ErrCutAtWrite):
@@ -83,10 +83,10 @@ func (t *Target) Hint(err error, path string) string {
 	return ""
 }
 
-// Key is the same for targets that can share a session.
+// Key returns a string that is equal for targets that can share a session.
 func (t *Target) Key() string {
 	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.access.layer())
 }
 
-// IsKeyOf reports whether a key is that of a target with the servers and the chroot of t.
+// IsKeyOf reports whether key belongs to a target with the same servers and chroot as t.
 func IsKeyOf(t *Target, key string) bool { return strings.HasPrefix(key, t.String()+"\n") }

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// errLiteralPassword refuses a password on a command line, where every user of the machine can read
-// it. The message does not repeat it.
+// errLiteralPassword rejects a password on the command line, where every local user can read it. The message
+// does not echo the password.
 var errLiteralPassword = &failure.UsageError{
 	Reason: "--tls-password: a secret has no place on a command line",
 	Hint:   "give @FILE or env:VAR, or leave the flag out to be asked on a terminal",
@@ -29,7 +29,7 @@ func UsesTLS(t config.TLS) bool {
 	return t.CA != "" || t.Cert != "" || t.Name != "" || t.Versions != "" || t.Ciphers != ""
 }
 
-// CheckTLS refuses settings that are wrong whatever the files hold.
+// CheckTLS validates the TLS settings without reading any files.
 func CheckTLS(t config.TLS) error {
 	_, err := tlsWithoutFiles(t)
 	return err
@@ -54,7 +54,7 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 	return &ops.TLS{ServerName: t.Name, Versions: versions, Ciphers: ciphers}, nil
 }
 
-// tlsConfig reads the files that the flags about TLS or the context name.
+// tlsConfig loads t's certificates and key. It returns nil if TLS is off.
 func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
 	if !UsesTLS(t.access.TLS) {
 		return nil, nil
@@ -95,7 +95,7 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 	})
 }
 
-// openStore reads a key store. It asks for the password if one is needed and none was named.
+// openStore reads a key store. It prompts for the password if one is needed and none is configured.
 func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file string, read func(s keystore.Store, passwordFile string) error) error {
 	data, err := readSmallFile(file)
 	if err != nil {

@@ -8,22 +8,23 @@ import (
 )
 
 var (
-	// authFlag finds the values of --auth and --super, also in a line that cannot be split into words. A blank in
-	// place of the colon after the scheme is a habit of zkCli.sh.
+	// authFlag matches the values of --auth and --super, even in a line that cannot be tokenized. It accepts
+	// a space instead of the colon after the scheme, as zkCli.sh users tend to type.
 	authFlag = lazyregexp.New(`--(?:auth|super)(?:=|\s+)((?:(?:digest|sasl)\s+[^\s/:]+:)?\S+)`)
 	// addauth precedes a secret in zkCli.sh and similar tools.
 	addauth = lazyregexp.New(`(?i)\badd_?auth\b`)
-	// spacedIdentity finds the arguments of addauth, also behind an alias or a mistyped name.
+	// spacedIdentity matches the arguments of addauth, even after an alias or a mistyped command name.
 	spacedIdentity = lazyregexp.New(`(?i)\sdigest\s+([^\s/:@]+:)[^\s/]`)
-	// identity finds what follows the scheme in SCHEME:USER:PASSWORD, alone or in an ACL entry. A password may
-	// contain blanks, so only its first word is sure to be there.
+	// identity captures USER and PASSWORD in SCHEME:USER:PASSWORD, alone or in an ACL entry. If the password
+	// contains spaces, only its first word is captured.
 	identity = lazyregexp.New(`(?i)\b(?:digest|sasl|super|auth):([^\s:,]+):(\S+)`)
 	// namedPassword finds the value of a flag, variable, Java property, JSON key, XML element or znode whose name
 	// ends with "password" or a short form of it.
 	namedPassword = lazyregexp.New(`(?i)(?:` + passwordName + `\s*[=:>]\s*|--[\w-]*password\s+|\b(?:set|create)\s(?:.*[/\s])?[\w.-]*?` + passwordName + `\s+)(\S+)`)
-	// search matches a line whose absolute paths are no values, as in: grep password= /app
+	// search matches grep and find commands. In these, a path after "password=" is not a secret, as in: grep
+	// password= /app
 	search = lazyregexp.New(`^\s*(?:zooctl\s+)?(?:grep|find)\s[^;&|]*$`)
-	// urlPassword matches USER:PASSWORD@HOST after a scheme, or where servers belong.
+	// urlPassword matches USER:PASSWORD@HOST in a URL, or where a connection string is expected.
 	urlPassword = lazyregexp.New(`://[^\s/:@]*:[^\s@]+@|(?:\b(?:use|connect|cp|mv|diff)\s(?:.*\s)?|-z\s*|-servers?[=\s]\s*)[\w.-]+:[^\s/:@]+@[\w\[]`)
 )
 
@@ -31,8 +32,8 @@ const passwordName = `(?:passw(?:or)?d|passphrase|(?:\b|_)(?:pass|pwd))` //nolin
 
 var unquoted = strings.NewReplacer("\\\n", "", "$'", "", "'", "", `"`, "", `\`, "")
 
-// HoldsSecret reports whether a typed line has a secret in it, whether or not the line is
-// refused for it.
+// HoldsSecret reports whether a command line appears to contain a secret, whether or not zooctl would reject
+// the line.
 func HoldsSecret(line string) bool {
 	line = unquoted.Replace(line)
 	for _, m := range authFlag().FindAllStringSubmatch(line, -1) {
