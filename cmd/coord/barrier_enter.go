@@ -33,7 +33,7 @@ func (c *meetingFlags) flag(cmd *cobra.Command) {
 // barrierPath validates the flags and returns the barrier's path, including --round.
 func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
 	if c.n < 1 {
-		return "", cli.UsageErrorf(cmd, "-n N is missing, the number of processes that meet")
+		return "", cli.UsageErrorf(cmd, "-n N is missing or less than 1; specify the number of processes to wait for")
 	}
 	if c.id == "" && cmd.Flags().Changed("id") {
 		return "", cli.UsageErrorf(cmd, "--id is empty")

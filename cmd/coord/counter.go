@@ -43,7 +43,7 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 		for i, arg := range args[1:] {
 			var err error
 			if numbers[i], err = strconv.ParseInt(arg, 10, 64); err != nil {
-				return cli.UsageErrorf(cmd, "%q is not a number of 64 bits", arg)
+				return cli.UsageErrorf(cmd, "%q is not a 64-bit integer", arg)
 			}
 		}
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

@@ -28,10 +28,10 @@ The group need not exist. The wait outlasts outages and lost sessions.`,
 		Annotations: spec.Reads(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if n < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: want 1 or more", n)
+				return cli.UsageErrorf(cmd, "-n must be at least 1, got %d", n)
 			}
 			path := a.Path(args[0])
-			return a.Await(cmd, w, path, fmt.Sprintf("it has fewer members than %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
+			return a.Await(cmd, w, path, fmt.Sprintf("the member count is below %d", n), func(ctx context.Context, conn *ops.Conn, try bool) error {
 				count, err := members.Gather(ctx, conn, path, n, try)
 				if err != nil {
 					return err

@@ -51,7 +51,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 		return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
 	}
 	if strings.ContainsRune(f.id, '\n') {
-		return cli.UsageErrorf(cmd, "--id has more than one line")
+		return cli.UsageErrorf(cmd, "--id must not contain a newline")
 	}
 	if f.id != "" {
 		f.Data = []byte(f.id)
@@ -113,7 +113,7 @@ type exitCode struct{ code *int }
 func (e *exitCode) Set(s string) error {
 	n, err := strconv.Atoi(s)
 	if err != nil || n < 0 || n > 255 {
-		return errors.New("not an exit status: want 0 to 255")
+		return errors.New("must be an exit code from 0 to 255")
 	}
 	e.code = &n
 	return nil

@@ -71,7 +71,7 @@ Exit codes:
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
 				if err := checkHoldFolder(); err != nil {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable folder"}
+					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
 				}
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
 					return h.Keep(ctx, c, func(held *recipes.Held) error {
@@ -98,7 +98,7 @@ Exit codes:
 func checkHoldFolder() error {
 	f, err := userdir.CreateTemp("zooctl-hold-")
 	if err != nil {
-		return errtext.New(failure.ErrNotWritten, "no folder takes the file of the lock: %s: %s", os.TempDir(), failure.ReasonOf(err))
+		return errtext.New(failure.ErrNotWritten, "cannot create the lock file in %s: %s", os.TempDir(), failure.ReasonOf(err))
 	}
 	defer f.Close()
 	return os.Remove(f.Name())

@@ -50,7 +50,7 @@ Exit codes:
 			return cli.UsageErrorf(cmd, "--skip-exit-code needs --once or --once-per")
 		}
 		if lock.Terms.History < 0 || lock.Terms.History > recipelayout.MaxHistory {
-			return cli.UsageErrorf(cmd, "--history wants a number from 0 to %d", recipelayout.MaxHistory)
+			return cli.UsageErrorf(cmd, "--history must be between 0 and %d", recipelayout.MaxHistory)
 		}
 		if shared {
 			lock.Kind = recipes.Reader
@@ -89,7 +89,7 @@ func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
 			if try.Word == "-n" && behindPath && token.IsNumber(t.Value) {
 				return cli.UsageErrorf(cmd, "%s", reason)
 			}
-			a.Warn(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "this is a further lock, since " + reason)
+			a.Warn(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
 		}
 		if t.Is("try") {
 			try = t

@@ -30,7 +30,7 @@ func (p *namedPermit) flag(cmd *cobra.Command) {
 
 func (p *namedPermit) validateID(cmd *cobra.Command) error {
 	if p.ID == "" || strings.ContainsRune(p.ID, '\n') {
-		return cli.UsageErrorf(cmd, "--id ID is missing, or has more than one line")
+		return cli.UsageErrorf(cmd, "--id ID is required and must not contain a newline")
 	}
 	return nil
 }
@@ -62,7 +62,7 @@ Exit codes:
 			case err != nil:
 				return err
 			case request.Permits < 1 && cmd.Flags().Changed("permits"):
-				return cli.UsageErrorf(cmd, "--permits is less than 1")
+				return cli.UsageErrorf(cmd, "--permits must be at least 1")
 			case try && spec.WaitOf(cmd).Given:
 				return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
 			}

@@ -35,7 +35,7 @@ Exit codes:
 			case all && len(ids) > 0:
 				return cli.UsageErrorf(cmd, "--all and TASK exclude each other")
 			case !all && len(ids) == 0:
-				return cli.UsageErrorf(cmd, "a task is missing: its name, or --all")
+				return cli.UsageErrorf(cmd, "specify a task name or --all")
 			}
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if all {

@@ -109,7 +109,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing {
-		a.Notice("--id is empty, so nothing keeps this task from being doubled; check the variable, or leave --id out")
+		a.Notice("--id is empty, so this task is not deduplicated; check the variable, or leave --id out")
 	}
 	if cmd.Flags().Changed("after") && len(s.After) == 0 {
 		a.Notice("--after is empty, so the task waits for no other; check the variable, or leave --after out")
@@ -137,7 +137,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		}
 		return yieldNames(add(list)), nil
 	case s.many.many() && s.ID != "":
-		return nil, cli.UsageErrorf(cmd, "--id names one task")
+		return nil, cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 	case s.many.many():
 		return s.stream(ctx, a, conn, path), nil
 	}
@@ -146,7 +146,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, err
 	}
 	if !given {
-		return nil, cli.UsageErrorf(cmd, "a task is missing: a VALUE, - for stdin, --file, --lines, -0 or --json")
+		return nil, cli.UsageErrorf(cmd, "specify a task: a VALUE, - for stdin, --file, --lines, -0 or --json")
 	}
 	s.Payload = data
 	return yieldNames(add([]pool.Task{s.Task})), nil

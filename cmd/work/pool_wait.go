@@ -54,7 +54,7 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.Word.ZeroOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if w.forget && len(args) > 1 {
-				return cli.UsageErrorf(cmd, "--forget works for all tasks only: another process may wait for a named one")
+				return cli.UsageErrorf(cmd, "--forget cannot be used with task names: another process may be waiting for those tasks")
 			}
 			w.Path = a.Path(args[0])
 			w.Tasks = args[1:]

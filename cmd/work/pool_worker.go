@@ -36,7 +36,7 @@ kills its workers ends up dead.`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if opts.Slots < 1 {
-			return cli.UsageErrorf(cmd, "-j wants a number above 0")
+			return cli.UsageErrorf(cmd, "-j must be at least 1")
 		}
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
 		warnOfTimeout(a, cmd)

@@ -47,7 +47,7 @@ too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
 					return err
 				}
 				if c.Kept > 0 {
-					a.Notice(fmt.Sprintf("items that stay, because consumers have them: %d", c.Kept))
+					a.Notice(fmt.Sprintf("items kept because consumers have claimed them: %d", c.Kept))
 				}
 				return a.Print(render.Silent{Value: c})
 			})

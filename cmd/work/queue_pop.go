@@ -57,7 +57,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.count < 1:
-				return cli.UsageErrorf(cmd, "-n wants a number above 0")
+				return cli.UsageErrorf(cmd, "-n must be at least 1")
 			case opts.all && cmd.Flags().Changed("count"):
 				return cli.UsageErrorf(cmd, "-n and --all exclude each other")
 			case isClosed(a.Out):

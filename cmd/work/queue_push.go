@@ -56,7 +56,7 @@ for thousands of small items.`,
 				return cli.UsageErrorf(cmd, "--id is for one item, --lines and -0 are for many")
 			}
 			if cmd.Flags().Changed("id") && opts.ID == "" {
-				a.Notice("--id is empty, so nothing keeps this push from being doubled; check the variable, or leave --id out")
+				a.Notice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
 			if many.many() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
@@ -69,7 +69,7 @@ for thousands of small items.`,
 				return err
 			}
 			if !given {
-				return cli.UsageErrorf(cmd, "an item is missing: a VALUE, - for stdin, --file, --lines or -0")
+				return cli.UsageErrorf(cmd, "specify an item: a VALUE, - for stdin, --file, --lines or -0")
 			}
 			err = onQueue(a, cmd, path, flags, func(ctx context.Context, q *queue.Queue) error {
 				n, err := q.Push(cli.Disposable(ctx, a), [][]byte{data}, opts)

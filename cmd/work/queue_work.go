@@ -39,9 +39,9 @@ Exit codes:
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		switch {
 		case opts.Jobs < 1:
-			return cli.UsageErrorf(cmd, "-j wants a number above 0")
+			return cli.UsageErrorf(cmd, "-j must be at least 1")
 		case opts.Tries < 1:
-			return cli.UsageErrorf(cmd, "--tries wants a number above 0")
+			return cli.UsageErrorf(cmd, "--tries must be at least 1")
 		}
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
 		warnOfTimeout(a, cmd)

@@ -125,7 +125,7 @@ func (s *nullSource) next() ([]byte, error) {
 			part = part[:len(part)-1]
 		}
 		if len(item)+len(part) > ops.MaxRequest { // checked as it is read, since the NUL may never come
-			return nil, fmt.Errorf("%w: an item has more than the %d bytes that a server takes in a request", ops.ErrTooLarge, ops.MaxRequest)
+			return nil, fmt.Errorf("%w: an item exceeds the request size limit of %d bytes", ops.ErrTooLarge, ops.MaxRequest)
 		}
 		item = append(item, part...)
 		switch {

@@ -214,9 +214,9 @@ func (r *run) explain(notice shutdown.Notice, processes string) {
 	case shutdown.KilledOnRequest:
 		r.message("second signal: killing the command")
 	case shutdown.EndingLeftovers:
-		r.warn("the command has ended; ending what it has left running: %s", processes)
+		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:
-		r.message("the command has ended; waiting for what it has left running: %s", processes)
+		r.message("the command has exited; waiting for its remaining processes: %s", processes)
 	case shutdown.DaemonsLiveOn:
 		r.message("still running after the command: %s", processes)
 	}

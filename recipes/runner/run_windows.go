@@ -67,7 +67,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 }
 
 // errNoProgram replaces a Windows error message that contains a literal %1 instead of the file name.
-var errNoProgram = errors.New("it is no Windows program; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
+var errNoProgram = errors.New("not a Windows executable; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
 
 // run is one call of Run.
 type run struct {
@@ -163,7 +163,7 @@ func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 		case <-check:
 		case <-patience:
 			if r.OnWarning != nil {
-				r.OnWarning("the command has ended; ending what it has left running")
+				r.OnWarning("the command has exited; terminating its remaining processes")
 			}
 			r.job.Kill(killed)
 		case <-done:

@@ -86,9 +86,9 @@ func earlyEnd(ctx context.Context, err error) error {
 		return failure.Reported(exit.ExitCode())
 	}
 	if err == nil {
-		err = errors.New("it ended before it held anything")
+		err = errors.New("exited before acquiring the lock or znode")
 	}
-	return fmt.Errorf("the process in the background: %w", err)
+	return fmt.Errorf("background process: %w", err)
 }
 
 // copyUntil copies input up to a delimiter, without buffering it. It fails with io.EOF if the delimiter is

@@ -100,7 +100,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 	sessions := 0
 	err = c.Sessions.RunFor(ctx, r.Wait, timeout, func(waiting context.Context, conn *ops.Conn) error {
 		if sessions++; r.Try && sessions > maxTrySessions {
-			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times at the request for %s", maxTrySessions, r.Resource.Name)
+			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times while requesting %s", maxTrySessions, r.Resource.Name)
 		}
 		if why := session.WhyShort(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
 			c.Notice(why)
