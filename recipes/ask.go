@@ -13,8 +13,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// Ask asks the holders of a lock to release it as soon as possible, and returns the holders. A command finds
-// out with [Contended], a client of Curator with its RevocationListener. Holders may ignore the request.
+// Ask sends a revocation request to the holders of a lock, asking them to release it as soon as possible, and
+// returns the holders. A holder can check for the request with [Contended] or, in Curator, with a
+// RevocationListener. Holders may ignore the request.
 func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	queue, err := Contenders(ctx, c, path)
 	if err != nil {
@@ -42,7 +43,7 @@ func requestResignation(ctx context.Context, c *ops.Conn, node string) error {
 				return nil
 			}
 			text := who + "\n" + recipelayout.Revoke
-			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a znode of Curator: its listener compares all data with the request
+			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a Curator znode: its listener requires the data to equal the request exactly
 				text = recipelayout.Revoke
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
@@ -56,9 +57,8 @@ func requestResignation(ctx context.Context, c *ops.Conn, node string) error {
 	}
 }
 
-// Break deletes the znodes of a client that holds a lock or waits for it. The next client gets the
-// lock at once. The old holder notices at its next heartbeat, so two may work
-// under the lock for that long.
+// Break forcibly deletes the znodes of a lock's holder or waiter. The next client gets the lock immediately.
+// The old holder notices only at its next heartbeat, so two clients may work under the lock until then.
 func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 	if err := c.DeleteSurely(ctx, append([]string{q.Node}, q.Also...)...); err != nil {
 		return err

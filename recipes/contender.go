@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// contender is a znode in a queue.
+// contender is one znode in a lock's wait queue.
 type contender struct {
 	name   string
 	number int64  // its sequence number
 	mark   string // the part of the name that identifies the kind of lock
-	party  string // znodes with the same party are one client in the queue
+	party  string // identifies the client; shared by all znodes that it created for one request
 }
 
 // shared reports whether the znode is a reader's, so that other readers do not wait for it.
@@ -24,12 +24,12 @@ func (c contender) shared() bool {
 	return recipelayout.IsReader(c.mark)
 }
 
-// contenders returns the queue among the children of path, the first client first. Only the sequence numbers
-// determine the order. Other children are left out.
+// contenders parses the children of path into a wait queue, sorted by sequence number. Children that are not
+// lock znodes are skipped.
 //
-// The sequence number is a signed int32 that counts the znodes ever created under the parent. After 2147483647
-// comes -2147483648, so the last znode would be the first; Apache ZooKeeper 3.9 gives 2147483647 again and again.
-// Both are refused, and so is a number that no server assigns.
+// The sequence number is a signed int32 that counts the znodes ever created under the parent. After
+// 2147483647 it wraps to -2147483648, which would put the newest znode first; Apache ZooKeeper 3.9 instead
+// keeps assigning 2147483647. Both cases are rejected, as is a number outside the int32 range.
 func contenders(path string, children []string) ([]contender, error) {
 	var queue []contender
 	for _, name := range children {
@@ -52,8 +52,8 @@ func contenders(path string, children []string) ([]contender, error) {
 		queue = append(queue, contender{name: name, number: n, mark: mark, party: recipelayout.Party(name, mark, number)})
 	}
 	slices.SortFunc(queue, func(a, b contender) int {
-		// Two znodes have the same number if a client has chosen the name: for example, a reader of Curator
-		// that was a writer. Any order will do if all clients use the same.
+		// Two znodes can have the same number if a client chose the name itself, as Curator does when it
+		// downgrades a write lock to a read lock. Any tie-break works as long as all clients agree on it.
 		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name))
 	})
 	return queue, nil

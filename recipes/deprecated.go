@@ -28,7 +28,7 @@ func Queue(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	return Contenders(ctx, c, path)
 }
 
-// WithText returns an error that matches kind with errors.Is and has another text.
+// WithText returns an error that has the formatted message and matches kind with errors.Is.
 //
 // Deprecated: use fmt.Errorf with %w, or an error type of your own.
 func WithText(kind error, format string, args ...any) error {
@@ -46,10 +46,10 @@ func Because(kind error, format string, args ...any) error { return errtext.New(
 // Deprecated: use [ops.Unanswered].
 func ShouldRetry(ctx context.Context, err error) bool { return reread.ShouldRetry(ctx, err) }
 
-// Await calls look until it returns there. In between it waits for the change that look watches, and passes it
-// to the next call; if there is none, it calls look again at once. It waits for a server that cannot be
-// reached. With try, it fails with [ErrBusy] instead of waiting for a change. Other errors are those of look,
-// or the cause of ctx.
+// Await calls look until its first result is true. Between calls it waits for an event on the channel that
+// look returned, and passes the event to the next call. If the channel is nil, it calls look again
+// immediately. It retries while no server is reachable. If try is set, it fails with [ErrBusy] instead of
+// waiting for an event. Any other error comes from look or is the cause of ctx.
 //
 // Deprecated: use package ops/watch.
 func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) (there bool, change <-chan ops.Event, err error)) error {
@@ -61,8 +61,8 @@ func Await(ctx context.Context, try bool, look func(context.Context, ops.Event) 
 // Deprecated: use a library for UUIDs.
 func NewID() string { return recipelayout.NewID() }
 
-// Short tells why a session is too short for a lock, or returns "". wanted is the timeout that the
-// client has asked for, or 0, and granted that of the servers.
+// Short explains why a session timeout is too short for a lock, or returns "". wanted is the requested
+// timeout, or 0, and granted is the negotiated timeout.
 //
-// Deprecated: compare [ops.Conn.SessionTimeout] with what you have asked for.
+// Deprecated: compare [ops.Conn.SessionTimeout] with the timeout that you requested.
 func Short(wanted, granted time.Duration) string { return session.WhyShort(wanted, granted) }

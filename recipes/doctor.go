@@ -19,17 +19,17 @@ const (
 	findOwner     hints.Hint = "end the client that `zooctl stat --owner {child}` names"
 )
 
-// Finding is a fact about the path of a lock that users should know.
+// Finding is a problem or an observation reported by [Examine].
 type Finding struct {
 	Bad  bool   // the lock fails, or may soon fail
-	Path string // of the znode, or of the lock
-	What string // a sentence
-	Cure string // what to do; "" if nothing has to be done
+	Path string // the offending znode, or the lock path
+	What string // a one-sentence description
+	Cure string // the suggested fix; "" if none is needed
 }
 
-// Examine looks for faults of the lock of a path: znodes that block it for ever, clients that do not
-// wait for each other, and sequence numbers that are nearly used up. It changes nothing. A path that
-// does not exist has no faults: the servers delete that of an unused lock.
+// Examine diagnoses the lock at path. It looks for znodes that block the lock forever, clients that do not
+// wait for each other, and sequence numbers that are nearly exhausted. It only reads. A missing path is not a
+// problem, because the servers delete the path of an unused lock.
 func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -85,7 +85,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 
 // warnIfSequenceLow warns if few sequence numbers are left. They count the znodes ever created under the path.
 func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
-	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // the deleted ones are counted twice
+	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts both creations and deletions
 	left := math.MaxInt32 - used
 	if used >= 0 && left > lowSequence {
 		return nil
@@ -93,8 +93,8 @@ func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 	return []Finding{{true, path, fmt.Sprintf("%d sequence numbers are left; after the last one the order of the queue is lost", max(left, 0)), "delete the path when it is not in use, and they start again at 0"}}
 }
 
-// foreignChild describes how a child that is no lock entry can break other clients. This package ignores
-// such children.
+// foreignChild describes how a child that is not a lock entry can break other client libraries. This package
+// ignores such children.
 func foreignChild(node string, stat ops.Stat) Finding {
 	name := ops.Base(node)
 	cure := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // it may be another program's data
@@ -120,7 +120,7 @@ func mixedLibraries(path string, queue []contender) []Finding {
 	for _, c := range queue {
 		parties[c.party] = append(parties[c.party], c)
 	}
-	kinds := make(map[string][]contender) // by their marks: a long queue has few
+	kinds := make(map[string][]contender) // one client per combination of markers, to keep the loops below short
 	for _, p := range parties {
 		var marks []string
 		for _, c := range p {

@@ -14,12 +14,13 @@ import (
 
 const (
 	releaseTime     = leasetime.Stall + leasetime.ServerChange // how long to wait for servers to release a lock
-	lostReleaseTime = time.Second                              // the same for a lock that is lost
+	lostReleaseTime = time.Second                              // replaces releaseTimeout if the lock is already lost
 	quietTime       = time.Second                              // delay before the user is told about the wait
 )
 
-// giveBack releases the lock after a command. It waits only briefly for servers that do not answer, since the
-// end of the session releases the lock too. It returns the reason if it finds that the lock was lost.
+// releaseAfterRun releases the lock after a command has run. It waits only briefly for unresponsive servers,
+// since session expiry releases the lock too. If it finds that the lock was already lost, it returns the
+// reason.
 func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	limit := releaseTime
 	if o.Lost && !errors.Is(o.LostErr, lease.ErrDeleted) {
@@ -44,12 +45,12 @@ func (h *Held) giveBack(ctx context.Context, o runner.Outcome) (lost error) {
 	return lost
 }
 
-// withCleanupTimeout calls f with a time limit, even if ctx has ended. It tells the user if that takes long.
+// withCleanupTimeout calls f with a timeout, even if ctx is already done. It notifies the user if f is slow.
 func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
 	done := make(chan error, 1)
-	go func() { done <- f(ctx) }() // ends with ctx; waited for below
+	go func() { done <- f(ctx) }() // exits when ctx is done; awaited below
 	quiet := time.NewTimer(quietTime)
 	defer quiet.Stop()
 	select {
@@ -61,7 +62,7 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 		return <-done
 	}
 	notified := make(chan struct{})
-	go func() { // ends when tell returns, which may block on a full pipe
+	go func() { // exits when onMessage returns, which may block on a full pipe
 		defer close(notified)
 		h.onMessage(fmt.Sprintf("still trying to %s, for up to %v: the servers have not acknowledged it yet", what, limit))
 	}()
@@ -73,13 +74,13 @@ func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what
 	return err
 }
 
-// whileHeld returns a context that ends when the lock is lost, with the cause [runner.ErrNoLease].
+// whileHeld returns a context that is canceled with cause [runner.ErrNoLease] when the lock is lost.
 func (h *Held) whileHeld(ctx context.Context) (context.Context, func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	return h.Context(ctx), cancel
 }
 
-// causeOr returns the cause of ctx if it has ended, otherwise err.
+// causeOr returns the cause of ctx if ctx is done and err is not ErrNoNode. Otherwise it returns err.
 func causeOr(ctx context.Context, err error) error {
 	if ctx.Err() != nil && !errors.Is(err, ops.ErrNoNode) {
 		return context.Cause(ctx)

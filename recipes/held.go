@@ -23,8 +23,8 @@ type Held struct {
 	*lease.Lease
 	c             *ops.Conn
 	paths         []string
-	names         []string // a znode for each path
-	who           string   // the name of the client in records
+	names         []string // the holder's first znode under each path
+	who           string   // the client name stored in run records
 	kind          Kind
 	layout        Layout
 	fence         int64
@@ -32,26 +32,27 @@ type Held struct {
 	terms         Terms
 	onMessage     func(line string)
 	markerNodes   []string // other znodes that Release deletes, unless the lock was lost
-	listAtRelease []string // the paths that Run checks for other libraries once more
+	listAtRelease []string // paths that Run rechecks for incompatible clients on release
 
 	mu       sync.Mutex
 	released bool
-	contexts map[context.Context]context.CancelCauseFunc // those of Context that have not ended
+	contexts map[context.Context]context.CancelCauseFunc // live contexts returned by Context
 }
 
-// Path returns the path of the lock, the first in order if there are several.
+// Path returns the lock path. With several locks, it returns the first in sorted order.
 func (h *Held) Path() string { return h.paths[0] }
 
-// Paths returns the paths of all locks, in order.
+// Paths returns the paths of all locks, sorted.
 func (h *Held) Paths() []string { return h.paths }
 
-// Fence returns a number that is greater than that of every earlier holder of any lock of the
-// ensemble: the id of the transaction that created the znode. The target of a write can refuse a
-// number that is smaller than one it has seen.
+// Fence returns the fencing token: the zxid of the transaction that created the lock znode. It is greater
+// than the token of every earlier holder, so a system that receives writes can reject any token smaller than
+// the largest it has seen. All locks in an ensemble draw their tokens from the same sequence.
 func (h *Held) Fence() int64 { return h.fence }
 
-// Context returns a context for the work under the lock. It ends with ctx, when the lock is lost, and before
-// Release frees the lock. After a loss, its cause matches both [runner.ErrNoLease] and the result of Err.
+// Context returns a context for the work done under the lock. It is canceled when ctx is done, when the lock
+// is lost, or just before Release releases the lock. After a loss, its cause matches both [runner.ErrNoLease]
+// and the result of Err.
 func (h *Held) Context(ctx context.Context) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	cancelAsLost := func() { cancel(fmt.Errorf("%w: %w", runner.ErrNoLease, h.Err())) }
@@ -69,7 +70,7 @@ func (h *Held) Context(ctx context.Context) context.Context {
 		return ctx
 	}
 	h.contexts[ctx] = cancel
-	go func() { // ends with ctx
+	go func() { // exits when ctx is done
 		select {
 		case <-h.Lost():
 			cancelAsLost()
@@ -82,25 +83,26 @@ func (h *Held) Context(ctx context.Context) context.Context {
 	return ctx
 }
 
-// endContexts ends the results of Context, also future ones.
+// cancelContexts cancels all contexts that Context has returned or will return.
 func (h *Held) endContexts() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.released = true
 	if h.Err() != nil {
-		return // each ends with the reason of the loss
+		return // the goroutines started by Context cancel them with the cause of the loss
 	}
 	for _, cancel := range h.contexts {
 		cancel(nil)
 	}
 }
 
-// Release deletes the znodes in one transaction. The lease ends with the first call, so Lost is not closed after
-// that.
+// Release deletes the lock znodes in one transaction. The first call stops the lease, so the Lost channel is
+// never closed afterwards.
 //
-// The end of ctx does not keep the lock, so "defer held.Release(ctx)" is safe. If ctx has ended before the call,
-// Release waits for the servers as long as a change of the leader may take; otherwise until ctx ends. If it gives
-// up waiting, it returns an error, and the session frees the lock as soon as it reaches a server.
+// The lock is released even if ctx is done, so "defer held.Release(ctx)" is safe. If ctx is already done,
+// Release waits for the servers long enough to cover a leader election; otherwise it waits until ctx is done.
+// If it stops waiting, it returns an error, and the lock is released in the background as soon as a server is
+// reachable.
 func (h *Held) Release(ctx context.Context) error {
 	h.endContexts()
 	h.Stop()
@@ -111,7 +113,7 @@ func (h *Held) Release(ctx context.Context) error {
 		defer cancel()
 	}
 	done := make(chan error, 1)
-	go func() { // ends with the session at the latest
+	go func() { // exits when the session ends, at the latest
 		_, err := h.release(lasting, h.deleteOnce)
 		done <- err
 	}()
@@ -123,11 +125,11 @@ func (h *Held) Release(ctx context.Context) error {
 	}
 }
 
-// release is Release. lost is the reason if it finds that the lock was lost before.
+// release implements Release. If it finds that the lock was already lost, lost is the reason.
 func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	h.endContexts()
 	h.Stop()
-	// There is no heartbeat any more that would leave a silent server.
+	// The heartbeat has stopped, so this timer takes over disconnecting from an unresponsive server.
 	timer := time.AfterFunc(leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
 	defer timer.Stop()
 	lost, err = h.deleteWithMarkers(ctx, deleteOnce)
@@ -137,14 +139,15 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	if err := h.c.DeleteSurely(ctx, h.Nodes()...); err != nil && h.c.Err() == nil {
 		return lost, &ops.Error{Op: "release", Path: h.Path(), Err: err}
 	}
-	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // ended by a user, not by this wait
+	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // too early for a timeout: someone terminated the session
 		lost = h.c.Err()
 	}
 	return lost, nil
 }
 
-// deleteWithMarkers deletes the markers only in one transaction with the znodes of the lock: once those are gone,
-// the markers are the next holder's. lost is the reason if a znode of the lock was gone before the first attempt.
+// deleteWithMarkers deletes the lock znodes and the marker znodes in one transaction. Markers are never
+// deleted separately, because they belong to the next holder once the lock znodes are gone. lost is non-nil
+// if a lock znode was already missing before the first attempt.
 func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	var markers []string
 	if h.Err() == nil {
@@ -166,7 +169,8 @@ func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lo
 	return lost, err
 }
 
-// deleteFunc deletes znodes with one request, so that a missing one was not deleted by an earlier attempt.
+// deleteFunc deletes znodes with a single request and no retry. ErrNoNode therefore cannot be caused by an
+// earlier attempt within the same call.
 type deleteFunc func(ctx context.Context, nodes []string) error
 
 func (h *Held) deleteOnce(ctx context.Context, nodes []string) error {

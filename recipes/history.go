@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// recordTime limits the writes of records that the command does not depend on.
+// recordTimeout bounds the writing of informational records that the command does not depend on.
 const recordTime = 5 * time.Second
 
-// endOf describes the end of a command, which has begun at a time of the servers.
+// endRecord builds the record of how a command finished. began is its start time on the server clock.
 func (h *Held) endOf(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
 	end := recipelayout.End{Who: h.who, At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
 	switch {
@@ -36,8 +36,8 @@ func (h *Held) endOf(began time.Time, o runner.Outcome, err error, interrupted b
 	return end
 }
 
-// recordInHistory applies Terms.History. It is called before the command, with a nil end, so that a run is
-// there even if its machine dies.
+// recordInHistory implements Terms.History. It is first called with a nil end before the command starts, so
+// that the run is recorded even if the machine crashes.
 func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.End) {
 	if h.terms.History <= 0 {
 		return
@@ -79,7 +79,7 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 	})
 }
 
-// recordFailure adds the end of a command that has not succeeded to the record of the try, for status.
+// recordFailure adds an unsuccessful result to the attempt record (PATH.tried), for zooctl status.
 func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.End) {
 	if run == nil || !run.keepsTries || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
 		return
@@ -90,6 +90,6 @@ func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout
 	if err == nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTime)
 		defer cancel()
-		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // without it, status shows a try that has not ended
+		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // on failure, status shows the attempt as unfinished
 	}
 }

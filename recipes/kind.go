@@ -7,35 +7,35 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Kind is the kind of lock for which a client queues. Other clients know it by the names of the znodes.
+// Kind is the type of lock that a client requests. Other clients recognize it from the znode names.
 type Kind int
 
-// The kinds.
+// The supported kinds of lock.
 const (
-	Mutex    Kind = iota // a lock for one holder
-	Writer               // the same: see [Reader]
+	Mutex    Kind = iota // an exclusive lock
+	Writer               // the exclusive counterpart of [Reader]; equivalent to Mutex
 	Reader               // a lock that readers share, while no writer holds it
-	Latch                // leadership, as Curator's LeaderLatch
-	Permit               // one of several permits, as Curator's InterProcessSemaphoreV2
-	Selector             // leadership, as Curator's LeaderSelector
+	Latch                // leadership, compatible with Curator's LeaderLatch
+	Permit               // a semaphore permit, compatible with Curator's InterProcessSemaphoreV2
+	Selector             // leadership, compatible with Curator's LeaderSelector
 )
 
-// Layout selects the names of the znodes, and so the libraries whose clients wait for them. The zero value is
-// Curator. With every layout, this package waits for clients of all libraries.
+// Layout selects the znode naming scheme, which determines the client libraries that recognize the lock. The
+// zero value is Curator. This package waits for the clients of all libraries regardless of layout.
 //
-// With every layout, locks of all libraries wait for an exclusive lock. The layouts differ in two cases. A
-// [Reader] shares the lock with kazoo's ReadLock only with Kazoo and Both, and kazoo's Lock does not wait for
-// it then. Elections of other libraries wait for a leader only with Both.
+// All libraries respect an exclusive lock in every layout. The layouts differ in two cases. A [Reader] shares
+// the lock with kazoo's ReadLock only under Kazoo and Both, but kazoo's Lock then does not wait for the
+// reader. Elections in all other libraries recognize a leader only under Kazoo and Both.
 type Layout string
 
-// The layouts.
+// The supported layouts.
 const (
 	Curator Layout = "curator"
-	Kazoo   Layout = "kazoo" // the parent of the znodes stays when it is empty: kazoo's Lock fails without it
-	Both    Layout = "both"  // as Kazoo
+	Kazoo   Layout = "kazoo" // keeps the parent znode when it is empty, because kazoo's Lock fails without it
+	Both    Layout = "both"  // same as Kazoo
 )
 
-// Set reads a layout, as the value of a flag.
+// Set parses a layout name. It implements flag.Value.
 func (l *Layout) Set(s string) error {
 	switch Layout(s) {
 	case Curator, Kazoo, Both:
@@ -45,17 +45,17 @@ func (l *Layout) Set(s string) error {
 	return errors.New("not a layout: want curator, kazoo or both")
 }
 
-// String returns the layout as Set reads it.
+// String returns the layout name.
 func (l *Layout) String() string { return string(*l) }
 
 // Type returns the name of the value for help texts.
 func (*Layout) Type() string { return "layout" }
 
-// The names of znodes up to their sequence numbers. Each library compares only names that contain its own
-// mark, so a lock needs a znode for each mark.
+// Znode name prefixes, to which the server appends the sequence number. Each library considers only names
+// that contain its own marker, such as "-lock-", so a lock needs one znode per marker.
 //
-// GUID is a random UUID, HEX the same without hyphens. Older versions of go-zookeeper fail on a name with a
-// hyphen before anything but the number, so HEX is used wherever possible.
+// GUID stands for a random UUID, and HEX for the same UUID without hyphens. Older versions of go-zookeeper
+// fail on a name with a hyphen anywhere but before the sequence number, so HEX is used wherever possible.
 const (
 	curatorLock    = "_c_GUID-lock-"       // InterProcessMutex, LeaderSelector, go-zookeeper
 	curatorWrite   = "_c_HEX__WRIT__"      // InterProcessReadWriteLock.writeLock()
@@ -68,7 +68,8 @@ const (
 	readerForLock  = "HEX__READ____lock__" // a reader for which kazooLock waits
 )
 
-// patterns returns the names of the znodes that form one place in a queue. Messages show the first.
+// namePatterns returns the name prefixes of the znodes that a client creates in one queue. The first znode is
+// the one shown in messages.
 func patterns(k Kind, l Layout) []string {
 	kazoo := l == Kazoo || l == Both
 	switch {
@@ -87,7 +88,7 @@ func patterns(k Kind, l Layout) []string {
 	case k == Permit:
 		return []string{curatorLease}
 	case kazoo:
-		return []string{curatorLock, "_c_GUID-__WRIT__", kazooLock} // the names of the first release
+		return []string{curatorLock, "_c_GUID-__WRIT__", kazooLock} // must match the names that the first zooctl release uses
 	}
 	return []string{curatorLock, curatorWrite, kazooLock}
 }

@@ -8,19 +8,19 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Queued is a client in a queue.
+// Queued describes a client that holds a lock or is waiting for it.
 type Queued struct {
 	Node   string   // the path of its first znode
 	Also   []string // the paths of its other znodes
-	Who    string   // its name: the data of the znode
-	Asked  bool     // it was asked to release what it holds: see [Ask]
-	Shared bool     // it is a [Reader]
-	First  bool     // it waits for no other client, so it holds the lock
-	Stat   ops.Stat // of its first znode
+	Who    string   // the client's name, taken from the znode data
+	Asked  bool     // whether the client was asked to release the lock; see [Ask]
+	Shared bool     // whether the client is a [Reader]
+	First  bool     // whether the client holds the lock
+	Stat   ops.Stat // the stat of Node
 }
 
-// Contenders returns the clients in the queue at path, the first one first, without those that leave during the
-// call. It returns none if the path does not exist.
+// Contenders returns the holders and waiters of the lock at path, in queue order. Clients that leave during
+// the call are omitted. The result is empty if the path does not exist.
 func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -42,8 +42,8 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 		return nil, err
 	}
 	var queue []Queued
-	at := make(map[string]int)       // index in queue by party
-	readers, writers := false, false // before the next one
+	at := make(map[string]int)       // maps a client ID to its index in queue
+	readers, writers := false, false // whether any have been seen so far
 	for i, f := range found {
 		switch at, known := at[line[i].party]; {
 		case errors.Is(f.Err, ops.ErrNoNode):
@@ -66,8 +66,8 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	return queue, nil
 }
 
-// InLine returns the queued znodes among the children of path, the first one first. It fails with [ErrBadLock]
-// if their order is lost.
+// InLine returns the names of the lock znodes among the children of path, in queue order. It fails with
+// [ErrBadLock] if the sequence numbers have overflowed.
 func InLine(path string, children []string) ([]string, error) {
 	queue, err := contenders(path, children)
 	names := make([]string, len(queue))

@@ -20,9 +20,10 @@ import (
 var (
 	// ErrBusy means that another client holds the lock or waits for it, and the caller did not want to wait.
 	ErrBusy = reread.ErrBusy
-	// ErrWaitTimeout means that the time to wait is over.
+	// ErrWaitTimeout means that the wait timed out.
 	ErrWaitTimeout = errors.New("the lock did not become free in time")
-	// ErrHalted means that a client was asked to halt at the first final failure, and a command has failed.
+	// ErrHalted means that a command failed with no retries left, and the client was configured to halt in
+	// that case.
 	ErrHalted = errors.New("halted after a failure")
 	// ErrBadLock means that there is unexpected data under the path of a lock.
 	ErrBadLock = errors.New("unexpected data under the lock path")
@@ -33,16 +34,16 @@ var (
 
 // LockOptions configure a lock or another recipe with a queue.
 type LockOptions struct {
-	Try    bool          // do not wait, and write nothing if another client is in the queue
-	Wait   time.Duration // how long to wait; 0 is for ever
-	Data   []byte        // data of the znode: the name of the client; nil is "host:pid"
+	Try    bool          // fail with ErrBusy, without writing, if the lock is not free
+	Wait   time.Duration // how long to wait; 0 means forever
+	Data   []byte        // the znode data, which identifies the client; nil means "host:pid"
 	Kind   Kind          // kind of lock
-	Layout Layout        // libraries whose clients wait for it
+	Layout Layout        // the client libraries to interoperate with
 	Strict bool          // fail with ErrBadLock if a client in the queue does not wait for this one
-	Grace  time.Duration // how long before its lease ends the lock counts as lost; 0 is [lease.DefaultGrace]
-	Terms  Terms         // for [Held.Run]
-	Guard  bool          // start a guard before the first znode, for the wait and the job: see [runner.Guard]
-	Within string        // the path of a larger recipe that the lock is part of, and gets its ACL from
+	Grace  time.Duration // how long before lease expiry the lock is reported as lost; 0 means [lease.DefaultGrace]
+	Terms  Terms         // options for [Held.Run]
+	Guard  bool          // start the watchdog before creating any znode; see [runner.Guard]
+	Within string        // the path of an enclosing recipe, whose ACL the lock inherits
 
 	// OnMessage, if set, gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns.
 	OnMessage func(line string)
@@ -50,14 +51,15 @@ type LockOptions struct {
 	Tell func(line string)
 }
 
-// Acquire asks for the lock of a path and returns when it is held. It creates missing parents, and the path
-// itself, as containers, which the servers delete some time after the last lock. A closed one stays if
-// every client could take its place. The znodes get the ACL of the path: see [ops.Recipe].
+// Acquire blocks until it holds the lock at path. It creates the path and any missing parents as container
+// znodes, which the servers delete some time after the last lock is released. As an exception, a znode with a
+// restricted ACL is made persistent if any client could recreate it after its deletion. The lock znodes
+// inherit the ACL of the path; see [ops.Recipe].
 //
-// The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or one of package ops. If the session has
-// ended, it matches ops.ErrSessionExpired, and the place in the queue is lost. Acquire waits for a server that
-// cannot be reached. After a failure it deletes its znodes or closes the session: otherwise an orphaned znode
-// would block every client after it.
+// The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or an error from package ops. If the
+// session expires, the error matches ops.ErrSessionExpired and the position in the queue is lost. Acquire
+// retries while no server is reachable. After a failure it deletes its znodes or closes the session, because
+// an orphaned znode would block every client behind it.
 func Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	return AcquireAll(ctx, c, []string{path}, opts)
 }
@@ -89,7 +91,7 @@ func checkPaths(paths []string) error {
 	return nil
 }
 
-// acquire enters the queue and waits. If another client deletes its znodes, it enters again, at the end.
+// acquire joins the queue and waits. If another client deletes its znodes, it rejoins at the back.
 func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Held, error) {
 	opts.Terms.Asked = cmp.Or(opts.Terms.Asked, time.Now())
 	if opts.Try {
@@ -121,7 +123,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 	}
 }
 
-// causeOrErr returns the error for the caller: the cause of ctx, if ctx has ended, instead of the error of an
+// wrapLockError wraps err with the lock path. If ctx is done, the cause of ctx replaces the error of the
 // interrupted request.
 func causeOrErr(ctx context.Context, path string, err error) error {
 	if errors.Is(err, ErrBadLock) {
@@ -131,7 +133,7 @@ func causeOrErr(ctx context.Context, path string, err error) error {
 		err = context.Cause(ctx)
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		err = bad.Err // without the znode, which the caller does not know
+		err = bad.Err // drop the internal znode path, which means nothing to the caller
 	}
 	return &ops.Error{Op: "lock", Path: path, Err: err}
 }
@@ -160,7 +162,7 @@ func shouldWaitForServer(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Transient(err)
 }
 
-// Who returns the name of this process for messages: "host:pid".
+// Who returns the default client name for this process, "host:pid".
 func Who() string {
 	host, err := os.Hostname()
 	if err != nil {

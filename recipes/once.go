@@ -18,16 +18,16 @@ import (
 // ErrDone means that the command was not run, because it has succeeded before.
 var ErrDone = errors.New("done already")
 
-// recordNode is the znode of a record, as it was read.
+// recordNode is a run record (PATH.done or PATH.tried) and the state of its znode when it was read.
 type recordNode struct {
 	recipelayout.Run
 	path    string
 	exists  bool
-	empty   bool // the znode has only the copy of another job's record
+	empty   bool // the znode contains only a copy of another job's record; see copyToFirstLock
 	version int32
 }
 
-// write returns the operation that replaces the record, unless another client has done that.
+// writeOp returns a compare-and-set operation for the record.
 func (n recordNode) write(data []byte) wire.MultiOp {
 	if n.exists {
 		return ops.SetOp(n.path, data, n.version)
@@ -35,11 +35,12 @@ func (n recordNode) write(data []byte) wire.MultiOp {
 	return ops.CreateOp(n.path, data, ops.CreateOptions{})
 }
 
-// scheduleSlack: OncePer is shortened by 1/10, because schedules and clocks are not exact, and a skipped daily
-// job is worse than one that runs a little early.
+// scheduleSlack is the divisor for the tolerance of OncePer: the period is shortened by one tenth. Schedulers
+// and clocks are imprecise, and skipping a daily job is worse than running it a little early.
 const scheduleSlack = 10
 
-// covers reports whether a record is about the same run as a request at the time asked.
+// covers reports whether the recorded run falls into the same period as a request made at the given time.
+// With Terms.Once, any recorded run does.
 func (t Terms) covers(n recordNode, asked time.Time) bool {
 	return n.exists && !n.empty && (t.Once || asked.Sub(n.Tick) < t.OncePer-t.OncePer/scheduleSlack)
 }
@@ -78,11 +79,12 @@ type onceRun struct {
 	next recipelayout.Run
 	data []byte // next, as JSON
 
-	keepsTries bool // false if PATH.tried may be a znode of another program
+	keepsTries bool // whether to write PATH.tried; false if that znode may belong to another program
 }
 
-// beginOnce applies Terms.Once and Terms.OncePer; without them it returns nil. It fails with ErrDone if an
-// earlier success makes the command unnecessary, and with the servers' refusal if they would not take the record.
+// beginOnce implements Terms.Once and Terms.OncePer, and returns nil if neither is set. It fails with ErrDone
+// if an earlier success makes the command unnecessary. It also fails if the servers would reject the success
+// record.
 func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if !h.terms.Once && h.terms.OncePer <= 0 {
 		return nil, nil
@@ -93,7 +95,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	donePath, triedPath := h.recordPath(recipelayout.DoneSuffix), h.recordPath(recipelayout.TriedSuffix)
 	run = &onceRun{c: h.c.Recipe(h.Path()).Beside(donePath, triedPath)}
 	var (
-		reads              sync.WaitGroup // in one round trip
+		reads              sync.WaitGroup // concurrent reads take a single round trip
 		tried              recordNode
 		triedErr, clockErr error
 	)
@@ -105,7 +107,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if err := cmp.Or(err, clockErr); err != nil {
 		return nil, err
 	}
-	// Round drops the monotonic time, which stands still while the machine sleeps.
+	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
 	next := recipelayout.Run{Began: h.serverNow(), Who: h.who, Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
 	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
 		return nil, err
@@ -122,7 +124,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 		return nil, err
 	}
 	if tried.Began.After(run.done.Began) {
-		next.Failure = tried.Failure // it is the last one until this run ends
+		next.Failure = tried.Failure // keep the most recent failure visible until this run finishes
 	}
 	try, err := json.Marshal(next)
 	if err != nil {
@@ -131,13 +133,14 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	return run, h.recordTry(ctx, run, tried, try)
 }
 
-// recordTry writes the record of a try, unless the servers would refuse that of its success.
+// recordAttempt writes the attempt record (PATH.tried). It fails if the servers would reject the success
+// record (PATH.done), so that a command never starts when its success is known to be unrecordable.
 func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, data []byte) error {
 	write := func() error {
 		_, err := run.c.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.write(data)})
 		return err
 	}
-	// Servers that create one record also create its sibling.
+	// If PATH.tried can be created, so can its sibling PATH.done, and no dry run is needed.
 	if run.keepsTries && !run.done.exists && !tried.exists && write() == nil {
 		return nil
 	}
@@ -149,10 +152,10 @@ func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, da
 			return deletedBeforeStart(err)
 		}
 	}
-	return nil // without the record, a retry counts from its own request
+	return nil // if the write failed, a retry just measures the period from its own request time
 }
 
-// checkDone returns ErrDone if the last success covers a request at the time asked.
+// checkDone returns ErrDone if the last successful run makes a request at the given time unnecessary.
 func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) error {
 	last, remark := done, ""
 	if len(h.paths) > 1 {
@@ -171,8 +174,8 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) 
 	return nil
 }
 
-// dryRun returns the reason why the servers refuse op, without applying it: the transaction ends with a
-// check that fails.
+// dryRun returns the error that op would fail with, or nil, without applying it. It sends op in a transaction
+// whose final check always fails.
 func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
 	never := ops.Join(h.Node(), "never") // an ephemeral znode has no children
 	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
@@ -190,7 +193,7 @@ func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error
 // is not fenced. Its error never matches a lost session, after which callers would run the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
-		if run.keepsTries && len(h.paths) == 1 { // after a failure, the steps below do the same one by one
+		if run.keepsTries && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
 			both := []wire.MultiOp{run.done.write(run.data), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
 			if _, err := run.c.Multi(ctx, both); err == nil {
 				return nil
@@ -201,12 +204,12 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			err = h.putIfHeld(ctx, run.done.path, run.data)
 		}
 		switch {
-		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // by an earlier attempt, or a later holder
+		case err == nil, errors.Is(err, ops.ErrBadVersion), errors.Is(err, ops.ErrNodeExists): // a conflict means that an earlier attempt or a later holder wrote the record
 			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.onMessage != nil {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
 			if run.keepsTries {
-				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // the next tick ignores it
+				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // a leftover is ignored in the next period
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:
@@ -219,7 +222,8 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	})
 }
 
-// copyToFirstLock repeats the record of a job with several locks where older releases look for it.
+// copyToFirstLock copies the success record of a multi-lock job to the first lock's PATH.done, where older
+// zooctl releases look for it.
 func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error {
 	if len(h.paths) == 1 {
 		return nil
@@ -233,7 +237,7 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error 
 		return err
 	}
 	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.write(data)}) })
-	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // by an earlier attempt, or a later holder
+	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // written by an earlier attempt or a later holder
 		return nil
 	}
 	return err

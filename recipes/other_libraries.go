@@ -13,14 +13,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Clients of other libraries compare only znodes with certain marks in their names. A client that overlooks a
-// holder runs beside it, so this package warns the user.
+// Other client libraries consider only znodes with certain markers in their names. A client that does not
+// recognize the holder's znode acquires the lock too, so this package warns the user about such clients.
 
-// waitsFor reports whether the client that made the znode c would wait for a holder whose znodes
-// have names with these marks at the end. With shared it is a reader.
+// waitsFor reports whether the client that created c would wait for a holder whose znode names end in the
+// given markers. shared is true if the holder is a reader.
 //
-// A name says which family of locks is in use, and any of the family may come next. Only
-// kazoo's Lock and WriteLock cannot be told apart. Lock, the usual one, overlooks readers.
+// A name identifies the family of locks in use, and the next client may use any lock of that family. kazoo's
+// Lock and WriteLock have identical names, so the more common Lock is assumed, which ignores readers.
 func (c contender) waitsFor(marks []string, shared bool) bool {
 	has := func(mark string) bool {
 		return slices.ContainsFunc(marks, func(m string) bool { return strings.HasSuffix(m, mark) })
@@ -50,7 +50,7 @@ func isIgnoredBy(a, b []contender) bool {
 	return len(b) == 1 && !b[0].waitsFor(marks, a[0].shared())
 }
 
-// kazooHolds is the warning about a Semaphore of kazoo.
+// kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
 const kazooHolds = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
 
 // incompatibleClientWarning returns a warning if a client among the children of a lock or semaphore does not wait for a holder
@@ -65,8 +65,8 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	if !canBeOverlooked(k, l) {
 		return ""
 	}
-	queue, _ := contenders(path, children) // the waiters report an error
-	size := make(map[string]int)           // number of znodes by party
+	queue, _ := contenders(path, children) // an error is reported by the code that waits for the lock
+	size := make(map[string]int)           // number of znodes per client
 	for _, c := range queue {
 		size[c.party]++
 	}
@@ -95,8 +95,9 @@ func canBeOverlooked(k Kind, l Layout) bool {
 	return k == Permit
 }
 
-// watchNewcomers warns the user about new clients that do not wait for h, until stop is called. It leaves the paths
-// without a warning to the release, since a client may have come just before the end of the command.
+// watchIncompatibleClients warns the user about new clients that do not wait for h, until stop is called.
+// Paths that have not produced a warning are checked once more on release, since a client may have arrived
+// just before the command exited.
 func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 	if h.onMessage == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
@@ -127,7 +128,8 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 	}
 }
 
-// warnOfNewcomers warns about the children of the paths in listAtRelease.
+// warnIncompatibleClients performs the check on release. listed holds the children of each path in
+// h.listAtRelease.
 func (h *Held) warnOfNewcomers(listed [][]string) {
 	for i, names := range listed {
 		path := h.listAtRelease[i]
@@ -140,7 +142,7 @@ func (h *Held) warnOfNewcomers(listed [][]string) {
 // waitBriefly calls f, which may block on a full pipe, and waits for it up to quietTime.
 func waitBriefly(f func()) {
 	done := make(chan struct{})
-	go func() { // ends with f
+	go func() { // exits when f returns
 		defer close(done)
 		f()
 	}()

@@ -18,46 +18,46 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Place is a client's place in one or more queues. Locks, elections and semaphores use it. The client enters,
-// waits until it is the first, and then holds the lock or leaves.
+// Place is a client's position in one or more wait queues. Locks, elections and semaphores are built on it. A
+// client calls [Enter], waits for its turn with [Place.First], and then calls [Place.Hold] or [Place.Leave].
 //
-// A Place watches only the znode before its own, so that a release wakes one client. It belongs to one
-// goroutine.
+// A Place watches only its predecessor's znode, so that a release wakes a single client. It is not safe for
+// concurrent use.
 type Place struct {
 	c       *ops.Recipe
 	opts    LockOptions
-	guid    string // in the names of its znodes only
-	hex     string // the same without hyphens
+	guid    string // unique ID embedded in this Place's znode names
+	hex     string // guid without hyphens
 	entries []*queueEntry
 	fence   int64
 	clock   serverClock
 	sent    bool     // a create request may have reached the servers
-	warned  []string // warnings that the user has got
+	warned  []string // warnings already shown to the user
 	home    *placeHome
 }
 
-// placeHome is the znode of the recipe that a queue belongs to.
+// recipeRoot describes the top znode of the recipe, such as a semaphore, that contains a wait queue.
 type placeHome struct {
 	path    string
-	data    []byte    // if the place creates it
-	missing []string  // the znodes above the place that are known to be missing, in order
-	list    bool      // found is to have the children
-	found   ops.Found // as it was right after the place was created; no Stat if that is not known
+	data    []byte    // initial data, used if the Place has to create the znode
+	missing []string  // ancestors of the queue znodes that are known to be missing, sorted
+	list    bool      // whether to read the children into found
+	found   ops.Found // the znode's state just after joining the queue; Stat is zero if unknown
 }
 
-// queueEntry is the place in one queue.
+// queueEntry is the part of a Place that belongs to a single queue.
 type queueEntry struct {
 	path  string
 	nodes []string // the paths of the client's znodes; nil while they are not known to exist
 	names []string // all children of path, if they were just read
 }
 
-// Enter queues at one or more paths in one transaction. So two clients that enter the same queues have the
-// same order in all of them, and cannot deadlock. It creates missing parents as containers, which the servers
-// delete when they are empty, or, for kazoo, as persistent znodes.
+// Enter joins the wait queues at one or more paths in a single transaction. Two clients that join the same
+// queues therefore have the same order in all of them and cannot deadlock. Missing parents are created as
+// container znodes or, with a kazoo-compatible layout, as persistent znodes.
 //
-// The error is the cause of ctx or one of package ops. Enter waits for a server that cannot be reached. After
-// a failure no znode is left, as after [Place.Leave].
+// The error is the cause of ctx or an error from package ops. Enter retries while no server is reachable.
+// After a failure it cleans up with [Place.Leave].
 func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (*Place, error) {
 	return enterAt(ctx, c, paths, opts, nil)
 }
@@ -75,8 +75,9 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	if opts.Within != "" {
 		homes = []string{opts.Within}
 	}
-	// If a name lacks Curator's mark, Curator compares the whole name with its sequence numbers. A name that
-	// begins with a letter is greater than any number, so Curator never waits for it.
+	// The GUID below always starts with "f". If a name lacks Curator's marker, Curator compares the whole
+	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
+	// never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], home: home}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
@@ -84,8 +85,9 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 		p.entries = append(p.entries, &queueEntry{path: path})
 	}
 	if opts.Guard {
-		// Before the create: a znode of a killed client that no guard knows of blocks the queue until the session expires.
-		_ = runner.Guard(c) // a wait or the job tries again, and reports a failure
+		// Start the watchdog before creating the znodes. If this process were killed without one, its znodes
+		// would block the queue until the session expired.
+		_ = runner.Guard(c) // retried, with error reporting, when the wait or the job starts
 	}
 	if err := p.enter(ctx); err != nil {
 		p.Leave()
@@ -100,7 +102,7 @@ func (p *Place) enter(ctx context.Context) error {
 	if p.opts.Layout == Kazoo || p.opts.Layout == Both {
 		parent = wire.OpCreate // kazoo's Lock fails if the servers delete the parent
 	}
-	var missing []string // in order, so that each comes before those below it
+	var missing []string // sorted, so that parents precede their children
 	lists := p.paths()
 	var values []string
 	if p.home != nil {
@@ -110,7 +112,7 @@ func (p *Place) enter(ctx context.Context) error {
 		}
 	}
 	var likelyMissing []string
-	var survey sync.WaitGroup // in the round trip of the first attempt, for the second
+	var survey sync.WaitGroup // looks for missing parents during the first attempt, for use in the second
 	survey.Go(func() { likelyMissing = p.c.Survey(ctx, append(ancestors(p.paths()...), p.paths()[1:]...)...) })
 	for {
 		p.sent = true
@@ -148,7 +150,7 @@ func (p *Place) enter(ctx context.Context) error {
 	}
 }
 
-// ancestors returns the paths above these, without the root, in order.
+// ancestors returns the sorted ancestors of paths, excluding the root.
 func ancestors(paths ...string) (above []string) {
 	for _, path := range paths {
 		for path = ops.Parent(path); path != "/"; path = ops.Parent(path) {
@@ -178,7 +180,8 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 	return txn
 }
 
-// recordCreated records what was created: first parents, then as many znodes for each queue.
+// recordCreated stores the results of the create transaction. They list the parents first, followed by an
+// equal number of znodes for each queue.
 func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 	if p.home != nil {
 		p.home.found = found[len(found)-1]
@@ -226,8 +229,8 @@ func (p *Place) readCzxid(ctx context.Context) error {
 	return nil
 }
 
-// findUnacknowledged syncs, and then looks for znodes whose create request got no answer. It reports whether all exist. It
-// waits for a server that cannot be reached.
+// findUnacknowledged syncs, and then looks for znodes whose create request got no reply. It reports whether
+// all of them exist. It retries while no server is reachable.
 func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 	all = true
 	for _, s := range p.entries {
@@ -242,7 +245,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		// If several create requests were applied, the first one counts; before deletes the other znodes.
+		// If several create requests were applied, keep the first. Place.list deletes the duplicates.
 		s.nodes = own[:min(len(own), p.nodesPerQueue())]
 		all = all && len(own) >= p.nodesPerQueue()
 	}
@@ -252,7 +255,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 	return true, p.readCzxid(ctx)
 }
 
-// ownNodes returns the paths of the znodes among names that this Place has created, the first one first.
+// ownNodes returns the paths of the znodes among names that this Place created, in sequence order.
 func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (own []string, err error) {
 	for _, name := range names {
 		if !strings.Contains(name, p.guid) && !strings.Contains(name, p.hex) {
@@ -293,7 +296,7 @@ func (p *Place) Nodes() (nodes []string) {
 	return nodes
 }
 
-// names returns the first znode in each queue, which messages show.
+// primaryNodes returns the client's first znode in each queue. These are the znodes shown in messages.
 func (p *Place) names() (names []string) {
 	for _, s := range p.entries {
 		names = append(names, s.nodes[0])
@@ -301,10 +304,10 @@ func (p *Place) names() (names []string) {
 	return names
 }
 
-// Hold starts a lease on the znodes, whatever their place in the queue, and returns when it is certain for
-// long enough to start work. The Place must not be used afterwards.
+// Hold starts a lease on the znodes, regardless of their position in the queue. It returns once the lease has
+// enough time left to start work. The Place must not be used afterwards.
 //
-// The error is [lease.ErrDeleted] if another client has deleted a znode. To try again, leave and enter again.
+// The error is [lease.ErrDeleted] if another client has deleted a znode. To retry, call Leave and then Enter.
 func (p *Place) Hold(ctx context.Context) (*Held, error) {
 	nodes := p.Nodes()
 	l := lease.Keep(p.c.Conn, nodes[0], p.opts.Grace, nodes[1:]...)
@@ -340,6 +343,6 @@ func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
 	}
 }
 
-// errGivenUp is for a client that would enter again, but whose session [Place.Leave] had to close. Like after any
-// other loss of a session, the caller can continue with a new one.
+// errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its
+// session. As after any other session loss, the caller can continue with a new session.
 var errGivenUp = errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")

@@ -14,10 +14,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// First waits until the place is the first in every queue. A [Reader] waits until there are only readers
-// before it. With LockOptions.Try it fails with [ErrBusy] instead of waiting.
+// First blocks until the client is at the front of every queue. A [Reader] blocks until only readers are
+// ahead of it. With LockOptions.Try, First fails with [ErrBusy] instead of blocking.
 //
-// Other errors are the cause of ctx, [lease.ErrDeleted], [ErrBadLock] and those of package ops.
+// Other possible errors are the cause of ctx, [lease.ErrDeleted], [ErrBadLock] and errors from package ops.
 func (p *Place) First(ctx context.Context) error {
 	for again := true; again; {
 		again = false
@@ -41,20 +41,21 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 		case p.opts.Try:
 			return waited, ErrBusy
 		}
-		// Read the queue again afterwards, even if only this client was before the place: a writer of Curator
-		// that becomes a reader creates a znode with its old number.
+		// Reread the queue afterwards, even if there was only one predecessor: when Curator downgrades a
+		// write lock to a read lock, it creates a new znode with its old sequence number.
 		if err := p.awaitDeletion(ctx, ops.Join(s.path, before[len(before)-1].name), len(before) <= maxCheckedAhead); err != nil {
 			return true, err
 		}
 	}
 }
 
-// maxCheckedAhead is the largest number of znodes before a waiter that checks its own znodes regularly.
-// Waiters farther back learn of a deletion when the client before them leaves.
+// maxCheckedAhead limits polling to the front of the queue. A waiter with at most this many znodes ahead of
+// it periodically checks that its own znodes still exist. Waiters farther back notice a deletion when their
+// predecessor leaves.
 const maxCheckedAhead = 10
 
-// await returns the next event of a watch, and sets that watch to nil. With check, it fails with
-// [lease.ErrDeleted] if a znode of the place is deleted meanwhile. It writes nothing.
+// await returns the next event from either watch and sets the watch that fired to nil. If check is set, it
+// also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It only reads.
 func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (ops.Event, error) {
 	p.startGuard()
 	times := leasetime.Budget{Timeout: p.c.SessionTimeout()}
@@ -80,8 +81,8 @@ func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (op
 	}
 }
 
-// deleted reports whether a znode of the place is known to be deleted. It leaves a server that does not
-// answer within limit.
+// deleted reports whether one of the Place's znodes is known to be deleted. It disconnects from a server that
+// does not reply within limit.
 func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 	if !p.c.Connected() {
 		return false
@@ -123,8 +124,8 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) erro
 	}
 }
 
-// startGuard starts a guard process that closes the session if this program is killed, so that clients
-// after it continue at once.
+// startWatchdog starts the watchdog process, which closes the session if this program is killed, so that the
+// clients behind it can proceed immediately.
 func (p *Place) startGuard() {
 	if !p.opts.Guard {
 		return
@@ -134,8 +135,8 @@ func (p *Place) startGuard() {
 	}
 }
 
-// Before returns the number of clients for which the place would wait, in all its queues. Right
-// after Enter that costs no request.
+// Before returns the number of clients that the Place has to wait for, summed over its queues. Immediately
+// after Enter, it needs no request.
 func (p *Place) Before(ctx context.Context) (n int, err error) {
 	for _, s := range p.entries {
 		before, err := p.blockers(ctx, s)
@@ -151,7 +152,7 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 	return n, nil
 }
 
-// blockers returns the znodes for which the place has to wait, the first one first.
+// blockers returns the znodes that the Place has to wait for, in queue order.
 func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error) {
 	names, err := p.list(ctx, s)
 	if err != nil {
@@ -172,9 +173,9 @@ func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error
 	return slices.DeleteFunc(queue[:here], func(c contender) bool { return p.opts.Kind == Reader && c.shared() }), nil
 }
 
-// list returns the children of a queue's path. It deletes duplicate znodes of this place: a create request
-// whose reply was lost may be applied after adopt has looked for it, and the place would wait for its own
-// znode.
+// list returns the children of a queue's path, after deleting any duplicates of this Place's znodes. A create
+// request whose reply was lost may be applied after findUnacknowledged has looked for it, and the Place would
+// then wait for its own znode.
 func (p *Place) list(ctx context.Context, s *queueEntry) ([]string, error) {
 	names, known := s.names, s.names != nil
 	s.names = nil

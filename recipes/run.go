@@ -16,21 +16,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// The environment of a command that runs under a lock. With several locks, paths and znodes are
-// one on each line.
+// Environment variables passed to a command that runs under a lock. With several locks, the paths and znodes
+// are separated by newlines.
 const (
 	EnvLockPath = "ZOOCTL_LOCK_PATH"          // the path of the lock
 	EnvLockNode = "ZOOCTL_LOCK_NODE"          // the path of the holder's znode, the first if there are several for one lock
 	EnvFence    = "ZOOCTL_FENCE"              // [Held.Fence], in decimal
 	EnvSession  = "ZOOCTL_SESSION"            // the id of the session, as 0x…
-	EnvTimeout  = "ZOOCTL_SESSION_TIMEOUT_MS" // the timeout that the servers have granted
+	EnvTimeout  = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
 )
 
-// RunLocked acquires the lock of a path, runs a command, and releases the lock when the last
-// process of the job has ended. If the command does not exist, it does not ask for
-// the lock.
+// RunLocked acquires the lock at path, runs a command, and releases the lock when the command and all its
+// descendants have exited. If the command does not exist, RunLocked fails without requesting the lock.
 //
-// The errors are those of [Acquire] and [runner.Run]. If the lock was lost, the Outcome says so.
+// It returns the same errors as [Acquire] and [runner.Run]. A lost lock is reported in the Outcome.
 func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, cmd runner.Command) (runner.Outcome, error) {
 	if !runner.Supported() {
 		return runner.Outcome{}, runner.ErrUnsupported
@@ -46,8 +45,8 @@ func RunLocked(ctx context.Context, c *ops.Conn, path string, opts LockOptions, 
 	return h.Run(ctx, cmd)
 }
 
-// Run runs a command and releases the lock when the last process of the job has
-// ended. The environment tells the command what is held. Run applies LockOptions.Terms. If the
+// Run runs a command and releases the lock when the command and all its descendants have exited. Environment
+// variables such as [EnvLockPath] describe the lock to the command. Run applies LockOptions.Terms. If the
 // znodes cannot be deleted, it closes the session, as [Acquire] does.
 func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	var o runner.Outcome
@@ -66,12 +65,12 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 	}
 	ran := err == nil
 	if rest := h.terms.MinHold - time.Since(began); rest > 0 && ran && !o.Lost {
-		ran = false // a loss from now on is none of the command
+		ran = false // losing the lock from here on does not affect the command's outcome
 		if errors.Is(h.holdFor(ctx, rest), runner.ErrNoLease) && h.onMessage != nil {
 			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
 		}
 	}
-	if lost := h.giveBack(ctx, o); lost != nil && ran && !o.Lost { // since the last heartbeat
+	if lost := h.giveBack(ctx, o); lost != nil && ran && !o.Lost { // the lock was lost after the last heartbeat
 		o.Lost, o.LostErr = true, lost
 		if cmd.Notify != nil {
 			cmd.Notify(runner.Event{Event: runner.EventLost, Path: h.Path(), Node: h.Node(), Fence: h.fence, Reason: lost.Error()})
@@ -98,7 +97,7 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 	o, err := runner.Run(limited, cmd, h)
 	stop()
 	end := h.endOf(began, o, err, interrupted)
-	defer h.recordInHistory(ctx, began, &end) // after the success, which matters more
+	defer h.recordInHistory(ctx, began, &end) // deferred so that the more important success record is written first
 	h.recordFailure(ctx, once, end)
 	switch {
 	case err != nil, o.Lost, o.Code != 0, once == nil:
@@ -115,7 +114,7 @@ func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	return append(lockenv.Add(env, h.names...), // the last value of a name counts
+	return append(lockenv.Add(env, h.names...), // for duplicate variables, the last value wins
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
 		EnvLockNode+"="+strings.Join(h.names, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),

@@ -24,37 +24,39 @@ var (
 	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
 
-// AcquirePermit asks for one of n permits and returns when it is held. Apart from that it behaves like
-// [Acquire].
+// AcquirePermit blocks until it holds one of the n permits of the semaphore at path. It otherwise behaves
+// like [Acquire].
 //
-// Each holder has a znode, and fewer than n of the other znodes were created before it. So there are never
-// more than n holders, even if clients are killed or replies are lost. The client takes a free permit at once.
-// If there is none it queues, and only the first client in the queue watches the permits.
+// A client holds a permit when fewer than n permit znodes precede its own. There are therefore never more
+// than n holders, even if clients are killed or replies are lost. A free permit is taken immediately. If none
+// is free, the client joins a wait queue, and only the first waiter watches the permits.
 //
-// The number of permits is the data of path. It may change while permits are in use: each client sets it, and
-// the last one wins. If it falls below the number of holders, they keep their permits, and the next client
-// waits until enough are released. An n of 0 leaves the number as it is; a new semaphore then has one permit.
+// The number of permits is stored as the data of path. It may change while permits are in use: each client
+// sets it, and the last write wins. If it falls below the number of holders, they keep their permits, and the
+// next client waits until enough are released. If n is 0, the stored number is left unchanged, and a new
+// semaphore gets one permit.
 //
-// It fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path: they count other znodes.
+// AcquirePermit fails with [ErrBadLock] if a lock or kazoo's Semaphore is in use at path, because those count
+// different znodes.
 func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts LockOptions) (*Held, error) {
 	return (&PermitRequest{Permits: n}).Acquire(ctx, c, path, opts)
 }
 
-// PermitRequest is a request for a permit that can continue with another session. It sets the number of permits
-// once, so that a waiter with a new session does not undo a later change.
+// PermitRequest is a request for a permit that can be resumed on a new session. It sets the number of permits
+// only once, so that a reconnecting waiter does not undo a later change.
 type PermitRequest struct {
-	Permits int // 0 leaves the number as it is
+	Permits int // the number of permits; 0 keeps the stored number
 
 	wroteLimit bool
 }
 
-// begin returns the request on one session. The caller must call end afterwards.
+// begin starts an attempt on the session c. The caller must call end afterwards.
 func (r *PermitRequest) begin(c *ops.Conn, path string, opts LockOptions) (s *semaphore, end func()) {
 	s = &semaphore{c: c, path: path, n: max(r.Permits, 1), wroteLimit: r.wroteLimit || r.Permits <= 0, opts: opts}
 	return s, func() { r.wroteLimit = s.wroteLimit }
 }
 
-// Acquire is [AcquirePermit].
+// Acquire is like [AcquirePermit], with r.Permits as the number of permits.
 func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, opts LockOptions) (*Held, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return nil, &ops.Error{Op: "semaphore", Path: path, Err: err}
@@ -70,16 +72,16 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	return h, nil
 }
 
-// semaphore is one request for a permit.
+// semaphore holds the state of one permit request on one session.
 type semaphore struct {
 	c          *ops.Conn
 	path       string
-	n          int  // number of permits, as far as known
+	n          int  // the last known number of permits
 	wroteLimit bool // this client has written n, so a different number is newer
 	opts       LockOptions
-	missing    []string // the znodes above the permits that checkAvailable did not find
-	hasOthers  bool     // checkAvailable has found other children than the permits, such as the queue of waiters
-	taken      string   // with TakePermit, the start of the name of the permit
+	missing    []string // parent znodes that checkAvailable found to be missing
+	hasOthers  bool     // path has children besides the permits' parent, such as the wait queue
+	taken      string   // name prefix of the ID's persistent permit; empty for ordinary permits
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
@@ -113,7 +115,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	survey.Wait()
 	permits := ops.Join(s.path, recipelayout.Permits)
 	if errors.Is(err, ops.ErrNoNode) {
-		if s.path != "/" { // that is a missing chroot
+		if s.path != "/" { // if "/" is missing, the chroot does not exist
 			s.missing = append(s.missing, s.path, permits)
 		}
 		return nil
@@ -131,7 +133,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
 	}
-	if !s.opts.Try || s.wroteLimit { // then the number of permits is not known yet
+	if !s.opts.Try || s.wroteLimit { // with wroteLimit, the stored limit applies, and it has not been read yet
 		return nil
 	}
 	names, err = s.c.FreshChildren(ctx, permits)
@@ -168,8 +170,8 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	return s.createPermit(ctx, true)
 }
 
-// createPermit creates a znode among the permits. The client holds a permit when fewer than n znodes are before it.
-// With wait, take waits for that.
+// createPermit creates a permit znode. The client holds the permit once fewer than n znodes precede it. If
+// wait is set, createPermit blocks until then; otherwise it fails with errFull.
 func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
@@ -195,8 +197,8 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	return nil, err
 }
 
-// checkAlone fails if a lock has come to the path since check. A later one sees this client's znode. names are
-// the children of the path, or nil if they have to be read.
+// checkNoLock fails if a lock has appeared at the path since checkAvailable. A lock that arrives later will
+// see this client's znode instead. names lists the children of the path, or is nil if they have to be read.
 func (s *semaphore) checkAlone(ctx context.Context, names []string) error {
 	queue, err := contenders(s.path, names)
 	if names == nil {
@@ -208,8 +210,9 @@ func (s *semaphore) checkAlone(ctx context.Context, names []string) error {
 	return err
 }
 
-// writeLimit writes s.n as the number of permits at the first call. Later calls read the number. For a newcomer it
-// also calls checkAlone, if the path has other children than the permits. fresh, if it has a Stat, saves the first read.
+// writeLimit stores s.n as the number of permits on the first call. Later calls read the stored number into
+// s.n. If newcomer is set and the path has children besides the permits' parent, it also calls checkNoLock.
+// If fresh has a Stat, it replaces the first read.
 func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bool) error {
 	for ; ; fresh = (ops.Found{}) {
 		data, stat := fresh.Data, fresh.Stat
@@ -243,7 +246,7 @@ func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bo
 	}
 }
 
-// parseLimit parses the number of permits; 0 is not set.
+// parseLimit parses the number of permits. It returns 0 if none is set.
 func (s *semaphore) parseLimit(data []byte) (int, error) {
 	if len(data) == 0 {
 		return 0, nil
@@ -289,10 +292,12 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 	}
 }
 
-// semaphoreWatches are watches on the lock or the permits in use, and on the number of permits. A nil channel is a missing watch.
+// waitWatches holds the watches that a waiter blocks on. holders watches the predecessor in a lock queue or
+// the list of permits, and limit watches the number of permits. A nil channel means that the watch is not
+// set.
 type semaphoreWatches struct{ taken, number <-chan ops.Event }
 
-// watch sets the missing watches, and reads what they cover.
+// watch sets any watches that are nil and reads the state that they cover.
 func (s *semaphore) watch(ctx context.Context, entry *queueEntry, on *semaphoreWatches) (err error) {
 	if on.number == nil {
 		var data []byte
@@ -312,8 +317,8 @@ func (s *semaphore) watch(ctx context.Context, entry *queueEntry, on *semaphoreW
 	return err
 }
 
-// Permits returns the number of permits at path (0 if no client has set it), the holders, and the waiters, the
-// first one first.
+// Permits returns the number of permits at path (0 if no client has set it), the holders, and the waiters in
+// queue order.
 func Permits(ctx context.Context, c *ops.Conn, path string) (n int, holders, waiters []Queued, err error) {
 	holders, err = Contenders(ctx, c, ops.Join(path, recipelayout.Permits))
 	if err == nil {

@@ -24,21 +24,21 @@ var errHasPermit = errors.New("the id has a permit")
 
 var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
 
-// takenPrefix returns the name of the permit of an id, up to its sequence number.
+// persistentPermitPrefix returns the znode name of id's permit, without the sequence number.
 func takenPrefix(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return fmt.Sprintf("taken-%x-lease-", sum[:12])
 }
 
-// TakePermit is [AcquirePermit] for a permit that belongs to an id instead of a session. It stays until
-// [GivePermit]. An id has one permit at most: TakePermit returns false if it had one already. If n is 0, the
-// number of permits stays as it is, or becomes 1. After [ops.ErrOutcomeUnknown] the id may have a permit; another call
-// finds out.
+// TakePermit is like [AcquirePermit], but acquires a persistent permit, which belongs to id instead of a
+// session and is held until [GivePermit] releases it. An ID holds at most one permit: TakePermit returns
+// false if it already had one. If n is 0, the stored number of permits is kept, or defaults to 1. After
+// [ops.ErrOutcomeUnknown] the ID may or may not hold a permit; it is safe to call TakePermit again.
 func TakePermit(ctx context.Context, c *ops.Conn, path, id string, n int, opts LockOptions) (bool, error) {
 	return (&PermitRequest{Permits: n}).Take(ctx, c, path, id, opts)
 }
 
-// Take is [TakePermit].
+// Take is like [TakePermit], with r.Permits as the number of permits.
 func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, opts LockOptions) (bool, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
@@ -76,8 +76,8 @@ func (s *semaphore) takeOnce(ctx context.Context) error {
 	return s.persist(ctx, h)
 }
 
-// persist replaces the ephemeral znode of a permit by a persistent one. That keeps the sequence number, so
-// waiters stay after it. The transaction cannot be applied twice.
+// persist replaces a permit's ephemeral znode with a persistent one. The new znode keeps the sequence number,
+// so waiters stay behind it. The transaction is safe to retry because it cannot be applied twice.
 func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	h.Stop()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.c.SessionTimeout())
@@ -93,8 +93,8 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	})
 	switch {
 	case err == nil, errors.Is(err, ops.ErrNodeExists):
-		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the id have found two free permits
-			_ = s.c.DeleteSurely(ctx, own[1:]...) // otherwise GivePermit deletes them
+		if own, _ := s.takenNodes(ctx); len(own) > 1 { // two processes with the same ID each acquired a permit
+			_ = s.c.DeleteSurely(ctx, own[1:]...) // on failure, GivePermit deletes them later
 		}
 		return nil
 	case errors.Is(err, ops.ErrNoNode):
@@ -107,15 +107,15 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	return err
 }
 
-// takenPoll is how often a waiter behind others looks whether its id has got a permit through another process. A
-// watch would wake all waiters at every release.
+// permitPollInterval is how often a queued waiter checks whether another process has acquired a permit for
+// the same ID. A watch would wake all waiters on every release.
 const takenPoll = time.Second
 
-// untilTaken returns a context that ends with errHasPermit when the id of the request has a permit.
+// untilTaken returns a context that is canceled with errHasPermit once the request's ID holds a permit.
 func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var polling sync.WaitGroup
-	polling.Go(func() { // ends with ctx
+	polling.Go(func() { // exits when ctx is done
 		for s.taken != "" && await.Pause(ctx, takenPoll) {
 			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // the wait itself reports a failure
 			if slices.ContainsFunc(names, s.isTaken) {

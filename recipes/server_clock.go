@@ -8,10 +8,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// serverClock relates the local clock to that of the servers, by the creation of a lock's znode.
+// serverClock estimates the offset between the local clock and the server clock from a lock znode's creation
+// time.
 type serverClock struct {
-	createdAt time.Time // when the create request ended; an outage may come before the read of its time
-	ctime     int64     // of the znode; 0 if the reply did not have it
+	createdAt time.Time // local time when the create request returned; ctime may be read much later
+	ctime     int64     // the znode's creation time on the server; 0 if not yet known
 }
 
 // offset returns the servers' clock minus the local one, or 0 if that is not known.
@@ -22,17 +23,18 @@ func (k serverClock) offset() time.Duration {
 	return time.UnixMilli(k.ctime).Sub(k.createdAt)
 }
 
-// serverNow returns the time of the servers' clock. A record needs readClock first.
+// serverNow estimates the current time on the server clock. Call readClock first if the result will be
+// stored.
 func (h *Held) serverNow() time.Time { return time.Now().Add(h.clock.offset()) }
 
-// readClock reads the servers' time unless it is known.
+// readClock fetches the lock znode's creation time, unless it is already known.
 func (h *Held) readClock(ctx context.Context) error {
 	if h.clock.ctime != 0 {
 		return nil
 	}
 	stat, err := retry(ctx, func() (ops.Stat, error) { return h.c.Stat(ctx, h.Node()) })
 	if errors.Is(err, ops.ErrNoNode) {
-		return nil // the lease reports that
+		return nil // the lease reports the deletion
 	}
 	h.clock.ctime = stat.Ctime
 	return err

@@ -14,32 +14,36 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Terms are rules for commands that run under a lock. They apply between clients that use them. Their state is
-// in znodes next to the lock, with its name and a suffix.
+// Terms are the policies that [Held.Run] applies to a command, such as time limits and run-once semantics.
+// They bind only the clients that set them. Their state is stored in siblings of the lock path, such as
+// PATH.done.
 type Terms struct {
-	MinHold time.Duration // hold the lock at least that long, even if the command ends earlier
-	MaxHold time.Duration // end the command after that time: Run fails with ErrHeldLong
-	OncePer time.Duration // if a command has succeeded within this time, run nothing: Run fails with ErrDone
-	Once    bool          // the same without a time limit
-	Delay   time.Duration // if the last holder has lost the lock, wait that long for its unfinished writes
-	History int           // keep that many runs, with their ends, in the znode PATH.history; at most 1000
-	Asked   time.Time     // when the command was due, which selects its period of OncePer; zero is the time of the request for the lock
+	MinHold time.Duration // hold the lock at least this long, even if the command exits earlier
+	MaxHold time.Duration // terminate the command after this long; Run then fails with ErrHeldLong
+	OncePer time.Duration // skip the command if it has succeeded within this period; Run then fails with ErrDone
+	Once    bool          // like OncePer, with an unlimited period
+	Delay   time.Duration // lock delay: if the previous holder lost the lock, wait this long for its in-flight writes
+	History int           // number of runs to record in PATH.history; at most 1000
+	Asked   time.Time     // when the command was due, for OncePer; defaults to the time of the lock request
 }
 
-// ErrHeldLong means that Terms.MaxHold has ended the command. It matches ErrWaited.
+// ErrHeldLong means that the command was terminated because it exceeded Terms.MaxHold. It matches
+// [ErrWaitTimeout].
 var ErrHeldLong = errtext.New(ErrWaitTimeout, "the command took longer than the lock may be held")
 
-// deletedBeforeStart is the error of a holder whose refused write has shown that its znode is gone. It may queue again.
+// deletedBeforeStart returns the error for a fenced write that found the lock znode deleted before the
+// command started. The caller may request the lock again.
 func deletedBeforeStart(refusal error) error {
 	return errtext.New(errors.Join(runner.ErrNoLease, lease.ErrDeleted, refusal), "%v: %v", runner.ErrNoLease, lease.ErrDeleted)
 }
 
-// heldSuffix names the znode beside a lock that exists while there is a holder, and after a holder has lost the
-// lock.
+// heldSuffix is appended to the lock path to name a persistent marker znode. A holder deletes the marker on a
+// clean release, so a leftover marker shows that the previous holder lost the lock.
 const heldSuffix = ".held"
 
-// Settle applies Terms.Delay: it waits if the last holder of any of the locks has lost it, and creates the znodes that
-// tell the next holders whether this one has. [Held.Run] calls it.
+// Settle implements the lock delay. It waits for Terms.Delay if the previous holder of any of the locks lost
+// it instead of releasing it. It then creates the marker znodes that let the next holder make the same check.
+// [Held.Run] calls Settle.
 func (h *Held) Settle(ctx context.Context) error {
 	if h.terms.Delay == 0 {
 		return nil
@@ -76,7 +80,7 @@ func (h *Held) Settle(ctx context.Context) error {
 	return nil
 }
 
-// holdFor holds the lock for some time.
+// holdFor sleeps for d. It fails early if the lock is lost or ctx is done.
 func (h *Held) holdFor(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -90,7 +94,7 @@ func (h *Held) holdFor(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// siblingConn returns the session for a znode beside the lock, which gets the ACL of the lock's path.
+// siblingConn returns a connection that creates path, a sibling of the lock path, with the lock path's ACL.
 func (h *Held) siblingConn(path string) *ops.Recipe { return h.c.Recipe(h.Path()).Beside(path) }
 
 // putIfHeld sets or creates a znode if the lock is still held at that moment.

@@ -12,9 +12,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The znode of a process is named by a UUID, since other libraries and the status expect one. It has version 8,
-// which leaves its content to the application: RRRRRRRR-RRRR-8NNN-8NNN-IIIIIIIIIIII has random digits, the number of
-// members that the process waits for, and a hash of its id. So one list of names tells who may meet whom.
+// Each process names its znode with a UUID, because other libraries and zooctl status expect one. It is a
+// version 8 (application-defined) UUID of the form RRRRRRRR-RRRR-8NNN-8NNN-IIIIIIIIIIII, where R is random, N
+// is the barrier size that the process expects, and I is a hash of its ID. Listing the children is therefore
+// enough to decide which processes can form a round.
 
 // newGUID returns a name for a process that waits for n members. id may be "".
 func newGUID(n int, id string) string {
@@ -33,26 +34,26 @@ type arrival struct {
 	order int64 // its sequence number or its czxid
 }
 
-// size returns the number of members that the process waits for, or 0 if its name does not tell.
+// size returns the barrier size that the process expects, or 0 if its name does not encode one.
 func (a arrival) size() int {
 	if len(a.name) < recipelayout.GUIDLength || a.name[13:15] != "-8" || a.name[18:20] != "-8" {
 		return 0
 	}
-	n, _ := strconv.ParseUint(a.name[15:18]+a.name[20:23], 16, 24) // 0 for another name
+	n, _ := strconv.ParseUint(a.name[15:18]+a.name[20:23], 16, 24) // 0 if the name has a different format
 	return int(n)
 }
 
-// admitsAll reports whether the process is of an earlier release or another library. Those take every process that
-// has arrived before the opening for a member of their round.
+// admitsAll reports whether the process uses an older zooctl release or another library. Such clients treat
+// every process that arrived before the barrier opened as a member of their round.
 func (a arrival) admitsAll() bool { return a.size() == 0 }
 
-// fits reports whether the process can be one of n members.
+// acceptsSize reports whether the process can take part in a barrier of size n.
 func (a arrival) fits(n int) bool { return a.size() == 0 || a.size() == n }
 
 // guid returns the name without a sequence number.
 func (a arrival) guid() string { return a.name[:min(len(a.name), recipelayout.GUIDLength)] }
 
-// identity is the same for all processes with one id.
+// identity returns a key that is equal for all processes with the same ID.
 func (a arrival) identity() string {
 	if a.size() == 0 {
 		return a.guid()
@@ -62,9 +63,9 @@ func (a arrival) identity() string {
 
 func byOrder(a, b arrival) int { return cmp.Compare(a.order, b.order) }
 
-// countable returns the sorted arrivals that count in a barrier of n. Of the processes with one id the last one
-// counts, since it has replaced the others. Of the znodes of one process the first counts: the others come from a
-// request that was applied after its connection was lost.
+// countable filters sorted down to the arrivals that count towards a barrier of size n. If several processes
+// share an ID, only the last counts, since it replaces the others. If one process has several znodes, only
+// the first counts; the duplicates come from a request that was applied after its connection was lost.
 func countable(sorted []arrival, n int) []arrival {
 	counted := make(map[string]arrival, len(sorted))
 	for _, a := range sorted {
@@ -75,8 +76,9 @@ func countable(sorted []arrival, n int) []arrival {
 	return slices.DeleteFunc(slices.Clone(sorted), func(a arrival) bool { return counted[a.identity()] != a })
 }
 
-// admit returns the operations that let in round, the first of the sorted arrivals that count. They fail if one of
-// these has left. They delete the other znodes up to the last of them, whose processes would think that they are in.
+// admitOps returns the operations that admit the arrivals in round, a subsequence of sorted. The operations
+// fail if any of those processes has left. They also delete the uncounted znodes that precede the round's
+// last member, whose owners would otherwise conclude that they were admitted.
 func admit(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 	for _, a := range sorted {
 		switch {

@@ -1,25 +1,25 @@
-// Package barrier lets processes on several machines wait for each other. It has four kinds of
-// barriers:
+// Package barrier lets processes on several machines wait for each other. It implements four kinds of
+// barrier:
 //
-//   - A gate is closed while its znode exists: [Close], [Open] and [Pass].
-//   - A [Meeting] holds every process until n have joined, and then lets them all continue.
-//   - A double barrier does the same, and also holds its members at the end until all have
-//     finished: [Enter], [Member.Leave], and [Run] for a command in between.
-//   - A latch opens for good after n hits: [MakeLatch], [Hit] and [PassLatch].
+//   - A gate blocks processes while its znode exists: see [Close], [Open] and [Pass].
+//   - A [Meeting] is a cyclic barrier. It blocks processes until n have joined, and then releases them
+//     together.
+//   - A double barrier does the same, and also blocks its members at the end until all have finished: see
+//     [Enter], [Member.Leave], and [Member.Run] to run a command in between.
+//   - A countdown latch opens permanently after n hits: see [MakeLatch], [Hit] and [PassLatch].
 //
-// What it promises: meetings and double barriers let n processes through at a time. The process
-// that opens one does so in a transaction that fails if a counted process has left, and an opening
-// lets in only the n that it has counted. So a lost connection, a process that gave up and
-// the remains of a crashed round are never counted.
+// Meetings and double barriers admit n processes at a time; each such group is called a round. A round is
+// opened by a transaction that fails if any of the n counted processes has left, and it admits only those n.
+// Lost connections, processes that gave up and leftovers from a crashed round therefore never inflate the
+// count.
 //
-// Its gates are Curator's DistributedBarrier and kazoo's Barrier. Its double barriers are
-// Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier, whose members can take part. Those
-// enter an open barrier without being counted. When
-// those leave, they also wait for members of the next round, which wait for them. So use a new
-// path for every round with them.
+// Gates are compatible with Curator's DistributedBarrier and kazoo's Barrier. Double barriers are compatible
+// with Curator's DistributedDoubleBarrier and kazoo's DoubleBarrier, with two caveats. Clients of those
+// libraries enter an open barrier without being counted. When leaving, they also wait for members of the next
+// round, which causes a deadlock. Use a new path for every round that includes such clients.
 //
-// What it never does: open or renew a session. The caller owns the [ops.Conn]. If its session is
-// lost, the error says so, and the call can be repeated with another session.
+// The package never opens or replaces a session; the caller owns the [ops.Conn]. If a call fails because the
+// session was lost, it can be retried with a new session.
 //
 // [ops.Conn]: https://pkg.go.dev/github.com/zooctl/zooctl/ops#Conn
 package barrier

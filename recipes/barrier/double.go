@@ -21,10 +21,10 @@ type Member struct {
 	id   string
 	node string
 
-	opened   int64 // the transaction that opened its round
-	admitted int64 // the last transaction whose member is in that round
+	opened   int64 // zxid of the transaction that opened the member's round
+	admitted int64 // members whose czxid is at most this value belong to the round
 
-	peers *peers // nil unless the member halts: see EnterHalting
+	peers *peers // nil unless Options.Halt is set
 }
 
 // Options configure a member of a double barrier.
@@ -33,13 +33,14 @@ type Options struct {
 	Halt bool   // see [EnterHalting]
 }
 
-// Enter returns when n processes have entered the double barrier at path. The first n form a round.
-// Further ones wait until its last member has left, and count for the next round. If a process of an earlier
-// release or of another library waits too, all that wait form the round.
+// Enter blocks until n processes have entered the double barrier at path. The first n form a round. Later
+// arrivals wait until the round's last member has left, and count towards the next round. If one of the
+// waiting processes uses an older zooctl release or another library, the round includes all waiting
+// processes.
 //
-// If ctx ends before, this process is not counted, and the error is the cause of ctx. If the session
-// is lost, Enter can be called again with another one. The error is [ErrOther] if processes at the path
-// wait for another number.
+// If ctx is done first, this process is not counted, and the error is the cause of ctx. If the session is
+// lost, Enter can be called again with a new session. The error is [ErrOther] if other processes at the path
+// use a different n.
 func Enter(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
 	return EnterWith(ctx, c, path, n, Options{})
 }
@@ -69,7 +70,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		if err != nil {
 			return nil, err
 		}
-		if errors.Is(c.Err(), ops.ErrClosed) { // by withdraw; the caller can continue with a new session
+		if errors.Is(c.Err(), ops.ErrClosed) { // closed by withdraw; the caller can continue with a new session
 			return nil, errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")
 		}
 	}
@@ -77,8 +78,8 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 
 func (m *Member) readyPath() string { return ops.Join(m.path, recipelayout.BarrierReady) }
 
-// awaitEnd returns when no round has started. It deletes the ready znode of a round whose members
-// have crashed: with it, Curator and kazoo would let in the next process at once.
+// awaitPreviousRound blocks until no round is in progress. If all members of a round have crashed, it deletes
+// the leftover ready znode, which would make Curator and kazoo admit the next process immediately.
 func (m *Member) awaitEnd(ctx context.Context) error {
 	running := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
@@ -102,8 +103,8 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 	return err
 }
 
-// create creates the znode of the member. No other process uses its name, so a request of unknown
-// outcome can be repeated.
+// create creates the member's znode. The name is unique, so a request with an unknown outcome is safe to
+// retry.
 func (m *Member) create(ctx context.Context) error {
 	m.node = ops.Join(m.path, newGUID(m.n, m.id))
 	for {
@@ -140,8 +141,8 @@ func (m *Member) withdraw() {
 	m.node = ""
 }
 
-// Leave returns when all members of the round have left. It does not wait for members of the next
-// round. If ctx ends before, this member has left nevertheless, and the error is the cause of ctx.
+// Leave leaves the barrier and blocks until all members of the round have left. It does not wait for members
+// of the next round. If ctx is done first, the member still leaves, and the error is the cause of ctx.
 func (m *Member) Leave(ctx context.Context) error {
 	err := m.leave(ctx)
 	if err != nil && m.c.Err() == nil {
@@ -174,7 +175,7 @@ func (m *Member) leave(ctx context.Context) error {
 			return err == nil, nil, err
 		}
 		_, stat, change, err := m.c.GetW(ctx, ops.Join(m.path, next))
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.opened && arrival{name: next}.size() != 0) { // it waits for the next round
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.opened && arrival{name: next}.size() != 0) { // gone, or waiting for the next round
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Close closes the gate at path: it creates the znode and missing parents. If the gate is closed
-// already, it does nothing. It fails with [ErrOther] if the znode is that of a lock in use.
+// Close closes the gate at path by creating the znode and any missing parents. It does nothing if the gate is
+// already closed. It fails with [ErrOther] if a lock is in use at path.
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
@@ -31,15 +31,16 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 	}
 }
 
-// MayOpenByItself reports whether the gate at path may be a container that a lock has left, which the servers
-// delete. They do not tell which znodes are containers, and a child that kept it would make other libraries fail to
-// open the gate.
+// MayOpenByItself reports whether the gate at path may be a container znode left over from a lock. The
+// servers would delete such a znode, which opens the gate. The result is a heuristic, because servers do not
+// reveal which znodes are containers. A placeholder child would prevent the deletion, but other libraries
+// could then no longer open the gate.
 func MayOpenByItself(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	if vanishes, err := container.MayVanish(ctx, c, path); !vanishes {
 		return false, err
 	}
 	data, _, err := c.Get(ctx, path)
-	_, _, isMeeting := recipelayout.ParseMeeting(data) // that is persistent
+	_, _, isMeeting := recipelayout.ParseMeeting(data) // a meeting's znode is persistent
 	return err == nil && !isMeeting, err
 }
 
@@ -59,13 +60,13 @@ func Open(ctx context.Context, c *ops.Conn, path string) error {
 	}
 }
 
-// Pass returns when the gate at path is open. With try it fails with [recipes.ErrBusy]
-// instead of waiting.
+// Pass blocks until the gate at path is open. If try is set, it fails with [recipes.ErrBusy] instead of
+// blocking.
 func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
 	return (&Waiter{Path: path}).PassGate(ctx, c, try)
 }
 
-// PassGate is [Pass]. It also returns if the gate was open at some time since the first call.
+// PassGate is like [Pass], but also returns if the gate has been open at any time since the first call on w.
 func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	// This server may not know yet that the gate was closed through another one.
 	if err := catchUp(ctx, c, w.Path); err != nil {
@@ -80,7 +81,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 		if errors.Is(err, ops.ErrNoNode) {
 			return true, nil, nil
 		}
-		return err == nil && w.isAnother(stat), change, err // another znode: the gate was open in between
+		return err == nil && w.isAnother(stat), change, err // a recreated znode means that the gate was open in between
 	})
 }
 

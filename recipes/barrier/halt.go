@@ -15,25 +15,26 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Members that halt agree on one verdict for their round: the first write to the ready znode. Each stays until
-// there is a verdict, so a member that disappears earlier has died. It writes its data again when its command has
-// succeeded.
-const succeeded = recipelayout.ReadySucceeded // the verdict if all commands have; any other is the reason of the first failure
+// A halting member (Options.Halt) stops its command as soon as any member fails. The halting members agree on
+// a verdict for their round: the first write to the ready znode wins. Each of them keeps its znode until
+// there is a verdict, so a member that disappears earlier has crashed. A member signals that its command
+// succeeded by rewriting its own znode, which increments the version.
+const succeeded = recipelayout.ReadySucceeded // any other verdict describes the first failure
 
-// EnterHalting is [Enter] for a member that halts at the first failure: if the command of a member fails, or a
-// member that halts dies, [Member.Run] ends its own command and fails with [recipes.ErrHalted].
+// EnterHalting is like [Enter], but the member fails fast. If any member's command fails, or another halting
+// member crashes, [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
 func EnterHalting(ctx context.Context, c *ops.Conn, path string, n int) (*Member, error) {
 	return EnterWith(ctx, c, path, n, Options{Halt: true})
 }
 
-// peers are the members of a round that halt.
+// peers lists the halting members of a round.
 type peers struct {
-	names map[string]string // by znode
+	names map[string]string // maps znode name to display name
 }
 
 func (m *Member) halts() bool { return m.peers != nil }
 
-// nameOf returns the name that others see of a process with an id, which may be "".
+// displayName returns the name under which other members see this process. id may be "".
 func nameOf(id string) string { return cmp.Or(recipelayout.ClientName(id), recipes.Who()) }
 
 // data returns the data of the member's znode.
@@ -44,8 +45,8 @@ func (m *Member) data() []byte {
 	return []byte(nameOf(m.id))
 }
 
-// watchVerdict returns a context that ends when the round has a verdict. Its cause is errSucceeded, an
-// ErrHalted, or the reason why the verdict cannot be read.
+// watchVerdict returns a context that is canceled when the round has a verdict. Its cause is errSucceeded, an
+// ErrHalted, or the error from reading the verdict.
 func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, end := context.WithCancelCause(ctx)
 	if !m.halts() {
@@ -57,7 +58,7 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 		return err
 	})
 	done := make(chan struct{})
-	go func() { // ends with ctx
+	go func() { // exits when ctx is done
 		defer close(done)
 		if err == nil {
 			err = retryWhileUnreachable(ctx, func() error { return m.awaitVerdict(ctx) })
@@ -72,15 +73,17 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 
 var errSucceeded = errors.New(succeeded)
 
-// retryWhileUnreachable repeats f while the servers do not answer.
+// retryWhileUnreachable retries f until a server replies.
 func retryWhileUnreachable(ctx context.Context, f func() error) error {
 	return ops.Retry(ctx, ops.Unanswered, f)
 }
 
-// readMembers returns the znodes of the members by name, and the last transaction whose member is in the round.
+// readMembers returns the members' znodes by name, and the highest czxid that belongs to the round.
 //
-// A member of an earlier release may have arrived unseen by the one that opened the barrier. If it halts, it would take
-// the withdrawal of a surplus member for a death, so all are in. It stays until the verdict, so all members see it.
+// A halting member from an older zooctl release may have arrived without being seen by the process that
+// opened the barrier. It would mistake the withdrawal of a surplus member for a crash. In that case the round
+// therefore includes everyone who arrived before the opening. The older member keeps its znode until the
+// verdict, so all members reach the same conclusion.
 func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, admitted int64, err error) {
 	names, _, err := m.c.Children(ctx, m.path)
 	if err != nil {
@@ -102,8 +105,8 @@ func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, adm
 	return all, admitted, err
 }
 
-// haltingMembers returns the members of the round that halt, as their names by znode, and how many of them have
-// succeeded.
+// haltingMembers returns the round's halting members as a map from znode name to display name, and the number
+// of them that have succeeded.
 func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, done int, err error) {
 	all, admitted, err := m.readMembers(ctx)
 	round = make(map[string]string)
@@ -116,7 +119,8 @@ func (m *Member) haltingMembers(ctx context.Context) (round map[string]string, d
 	return round, done, err
 }
 
-// awaitVerdict returns the verdict as an error. It gives the verdict itself if a member dies.
+// awaitVerdict waits for the verdict and returns it as an error. If a member disappears, it writes the
+// verdict itself.
 func (m *Member) awaitVerdict(ctx context.Context) error {
 	for ctx.Err() == nil {
 		names, _, left, err := m.c.ChildrenW(ctx, m.path)
@@ -151,11 +155,11 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// writeVerdict gives the verdict, unless there is one.
+// writeVerdict stores the verdict, unless another has already been stored.
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 	data := readyData(verdict, m.admitted)
 	if verdict == succeeded {
-		data = []byte(succeeded) // the releases compare all of it
+		data = []byte(succeeded) // older zooctl releases compare the whole value
 	}
 	_, err := m.c.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {
@@ -164,18 +168,18 @@ func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 	return err
 }
 
-// failure returns the verdict that the end of a command calls for, or "" for a success.
+// failureVerdict returns the verdict for a failed command, or "" if the command succeeded.
 func (m *Member) failure(o runner.Outcome, interrupted bool) string {
 	switch {
 	case o.Code != 0:
 		return fmt.Sprintf("the command of %s has failed with exit code %d", nameOf(m.id), o.Code)
-	case interrupted: // its exit code says only that it has ended in order
+	case interrupted: // exit code 0 then only indicates a clean shutdown
 		return fmt.Sprintf("the command of %s was interrupted", nameOf(m.id))
 	}
 	return ""
 }
 
-// report tells the members that halt how the command has ended. Each of its writes can be repeated.
+// report publishes the command's result to the halting members. It is safe to retry.
 func (m *Member) report(ctx context.Context, failure string) error {
 	if failure != "" {
 		return m.writeVerdict(ctx, failure)
@@ -192,11 +196,12 @@ func (m *Member) report(ctx context.Context, failure string) error {
 	return m.writeVerdict(ctx, succeeded)
 }
 
-// reportEnd reports the end of the command. A member that halts then waits for the verdict, which ends round.
+// reportEnd publishes the command's result. A halting member then waits for the verdict, which cancels the
+// round context.
 func (m *Member) reportEnd(ctx, round context.Context, failure string) error {
 	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, failure) })
 	if !m.halts() {
-		return nil // the report is a favour to the others
+		return nil // best effort: only other members use the report
 	}
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)

@@ -15,14 +15,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// ErrNoLatch is a znode that is no latch.
+// ErrNoLatch means that the znode is not a latch.
 var ErrNoLatch = errtext.New(recipes.ErrBadData, "it is no latch")
 
-// Latch is the state of a latch.
+// Latch is the state of a countdown latch.
 type Latch struct {
 	Path string `json:"path" yaml:"path"`
-	N    int    `json:"n" yaml:"n"`       // hits that open it
-	Hits int    `json:"hits" yaml:"hits"` // until now
+	N    int    `json:"n" yaml:"n"`       // number of hits required to open the latch
+	Hits int    `json:"hits" yaml:"hits"` // number of hits so far
 	Open bool   `json:"open" yaml:"open"`
 }
 
@@ -36,8 +36,8 @@ func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, err
 	return Latch{Path: path, N: n}, err
 }
 
-// Hit hits the latch at path. Hits with the same id count once, so that a caller can repeat a hit
-// of unknown outcome. The last hit opens the latch.
+// Hit counts down the latch at path; the nth hit opens it. Hits with the same id count once, so a hit with an
+// unknown outcome is safe to retry.
 func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	l := Latch{Path: path}
 	latch := c.Recipe(path)
@@ -64,16 +64,17 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 // process with the last hit may have been killed before it could open the latch.
 const recheckPeriod = 10 * time.Second
 
-// PassLatch returns when the latch at path is open. It also waits for a latch that does not exist
-// yet. With try it fails with [recipes.ErrBusy] instead of waiting. It fails with [ops.ErrNoNode] if the
-// latch is deleted and it has not seen it open.
+// PassLatch blocks until the latch at path is open, even if the latch does not exist yet. If try is set, it
+// fails with [recipes.ErrBusy] instead of blocking. It fails with [ops.ErrNoNode] if the latch is deleted
+// before it was seen to open.
 func PassLatch(ctx context.Context, c *ops.Conn, path string, try bool) error {
 	return (&Waiter{Path: path}).PassLatch(ctx, c, try)
 }
 
 var errLatchDeleted = errtext.New(ops.ErrNoNode, "the latch was deleted during the wait; it may have opened before")
 
-// PassLatch is the function [PassLatch], for the latch that the first call has seen.
+// PassLatch is like the function [PassLatch], but also detects a latch that was deleted or recreated since
+// the first call on w.
 func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 	if err := catchUp(ctx, c, w.Path); err != nil {
 		return err
@@ -123,8 +124,8 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	return stat, nil
 }
 
-// count counts the hits. It reads the names of the children only if there may be enough hits: the
-// number of children includes the mark that the latch is open.
+// count updates l.Hits and l.Open. The child count is an upper bound, because it includes the marker of an
+// open latch, so the children are listed only once that count reaches l.N.
 func (l *Latch) count(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	stat, err := l.read(ctx, c)
 	if err != nil {

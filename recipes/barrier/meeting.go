@@ -16,14 +16,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// ErrUnprepared is an empty znode at the path of a [Meeting]. It is an [ErrOther].
+// ErrUnprepared means that the path of a [Meeting] is an existing znode without data. It matches [ErrOther].
 var ErrUnprepared = errtext.New(ErrOther, "the znode exists and is empty, so it may be a closed gate or belong to another recipe")
 
-// Meeting is one process in a barrier of n. The first n processes that join continue together;
-// further ones are the first of the next round. So a path can be used for many rounds.
+// Meeting is one process's handle on a cyclic barrier of size n. The first n processes to join continue
+// together, and later arrivals start the next round, so a path can be reused for many rounds.
 //
-// Every process has an ephemeral sequential znode under the path. The data of the parent is n and
-// the sequence number of the last process that was let through.
+// Every process creates an ephemeral sequential znode under the path. The parent's data holds n and the
+// sequence number of the last admitted process.
 type Meeting struct {
 	// ID, if set, makes processes with the same ID count once, so that a restarted one takes the place of the
 	// dead one.
@@ -32,25 +32,25 @@ type Meeting struct {
 	path string
 	n    int
 
-	guid    string // in the name of this process's znode only
+	guid    string // unique ID embedded in the name of this process's znode
 	node    string // the path of the znode; "" if it is not known to exist
 	number  int64  // the sequence number of the znode; -1 without one
-	created int64  // the transaction that created the parent of the znode
-	before  int64  // the last number that was let through before the znode was created
-	version int32  // of the parent at that time
-	unsure  int64  // the session whose create request has had no answer; 0 for none
+	created int64  // identifies the incarnation of the parent znode
+	before  int64  // the last admitted sequence number when this process arrived
+	version int32  // the parent's version when this process arrived
+	unsure  int64  // ID of the session whose create request got no reply, or 0
 }
 
 // NewMeeting returns a meeting of n processes at path.
 func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n, number: -1} }
 
-// Join returns when n processes have joined. The znode of this process lives as long as the session
-// of c, which the caller should close soon after. If the session is lost while Join waits, Join can
-// be called again with another one, and finds out whether this process was let through already.
+// Join blocks until n processes have joined. This process's znode lives as long as the session of c, which
+// the caller should close soon afterwards. If the session is lost during the wait, Join can be called again
+// with a new session; it then checks whether this process was already admitted.
 //
-// If ctx ends before n have joined, this process is not counted, and the error is the cause of ctx.
-// The error is [ErrOther] if processes at the path wait for another number. It is [ops.ErrOutcomeUnknown]
-// if Join cannot find out whether this process was counted.
+// If ctx is done before n have joined, this process is not counted, and the error is the cause of ctx. The
+// error is [ErrOther] if other processes at the path use a different n, and [ops.ErrOutcomeUnknown] if Join
+// cannot determine whether this process was counted.
 func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if err := checkSize(m.path, m.n); err != nil {
 		return err
@@ -74,7 +74,7 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 }
 
 func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
-	var deleted <-chan ops.Event // of the process's znode; nil while that is not known to exist
+	var deleted <-chan ops.Event // watch on this process's znode; nil while the znode is not known to exist
 	for {
 		err := m.watchNode(ctx, c, &deleted)
 		if err == nil {
@@ -109,7 +109,8 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 	return err
 }
 
-// waitForEither waits for one of two events, and sets the first channel to nil if it was that one.
+// waitForEither waits for an event on either channel. If the event came from *deleted, it sets *deleted to
+// nil.
 func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) (ops.Event, error) {
 	if reason := await.Refusal(ctx); reason != nil && len(*deleted)+len(change) == 0 {
 		return ops.Event{}, reason
@@ -125,13 +126,13 @@ func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan
 	}
 }
 
-// readState reads the state of the meeting. It reports whether this process was let through, opens the
-// round if n processes wait, and otherwise returns the event to wait for, or nil to read again. deleted
-// is the watch on the znode of this process, or nil if that is not known to exist.
+// readState reads the meeting's state and reports whether this process has been admitted. It opens the round
+// if n processes are waiting. Otherwise it returns a watch to wait on, or nil if the state must be reread.
+// deleted is the watch on this process's znode, or nil if the znode is not known to exist.
 func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops.Event) (through bool, change <-chan ops.Event, err error) {
 	recipe := c.Recipe(m.path)
 	var acl sync.WaitGroup
-	if deleted == nil { // it is about to arrive
+	if deleted == nil { // about to create the znode, so prefetch the ACL
 		acl.Go(func() { recipe.Prepare(ctx) })
 	}
 	data, stat, change, err := c.GetW(ctx, m.path)
@@ -139,7 +140,7 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
 		return false, nil, m.createParent(ctx, c)
 	}
-	if len(deleted) > 0 { // the event comes before a reply that shows a later state
+	if len(deleted) > 0 { // handle the pending event first; it precedes the state just read
 		return false, make(chan ops.Event), nil
 	}
 	if err != nil {
@@ -170,8 +171,8 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 
 var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
 
-// arrive creates the znode of a process that has none, unless an earlier one was let through. It opens the round
-// that the process completes.
+// arrive creates this process's znode, unless an earlier znode of the process was already admitted. If the
+// new znode completes a round, arrive opens the round.
 func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (through bool, err error) {
 	c := recipe.Conn
 	switch {
@@ -189,7 +190,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		}
 	}
 	current := c.SessionID()
-	if n != m.n && parent.NumChildren > 0 { // its znode could complete the round of others
+	if n != m.n && parent.NumChildren > 0 { // a new znode could wrongly complete a round of a different size
 		waiting, err := m.waiters(ctx, c, last)
 		if err != nil {
 			return false, err
@@ -198,14 +199,14 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 			return false, errOtherSize(m.path, n, m.n)
 		}
 	}
-	if m.unsure != current { // otherwise the first request may still be applied, and must count once
+	if m.unsure != current { // otherwise reuse the GUID: the earlier request may still be applied and must not count twice
 		m.guid = newGUID(m.n, m.ID)
 	}
 	m.node, m.number, m.created, m.unsure = "", -1, parent.Czxid, 0
 	m.before, m.version = last, parent.Version
 	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(nameOf(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
-	if n == m.n && int(parent.NumChildren)+1 >= n { // the others save the list, which grows with n
+	if n == m.n && int(parent.NumChildren)+1 >= n { // listing costs O(n), so do it only if this arrival may complete the round
 		lists = []string{m.path}
 	}
 	created, found, err := recipe.CreateThenRead(ctx, []wire.MultiOp{create}, lists, nil)
@@ -254,8 +255,8 @@ func (m *Meeting) setNode(node string) error {
 	return nil
 }
 
-// open lets the first n processes through if there are n, and reports whether this one is among them. It returns
-// change if this process has to wait for it, and nil if the state has to be read again.
+// open admits the first n processes if enough are waiting, and reports whether this process is among them. It
+// returns change if the caller should wait on it, or nil if the state must be reread.
 func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, version int32, change <-chan ops.Event) (bool, <-chan ops.Event, error) {
 	waiting, err := m.waiters(ctx, c.Conn, last)
 	if err != nil {
@@ -270,14 +271,14 @@ func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, ve
 		}
 		return false, nil, err
 	case len(round) < n:
-		return false, change, nil // some of the znodes are of an earlier round
+		return false, change, nil // some of the znodes belong to an earlier round
 	}
 	through, err := m.openIfComplete(ctx, c, waiting, last, version)
 	return through, nil, err
 }
 
-// openIfComplete opens a round if enough processes wait, unless the parent has changed or one of them has left. It
-// reports whether it has let this process through.
+// openIfComplete opens a round if enough processes are waiting, unless the parent has changed or one of the
+// processes has left. It reports whether it admitted this process.
 func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []arrival, last int64, version int32) (through bool, err error) {
 	round := countable(waiting, m.n)
 	if len(round) < m.n {
@@ -297,7 +298,7 @@ func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round 
 		if err == nil {
 			_, err = c.Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
 		}
-		if !errors.Is(err, ops.ErrNoAuth) { // a process needs no permission outside the barrier
+		if !errors.Is(err, ops.ErrNoAuth) { // skip the record rather than require permissions outside the barrier
 			return err
 		}
 	}
@@ -305,8 +306,8 @@ func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round 
 	return err
 }
 
-// withdraw deletes the znode of this process, and reports whether the process was let through before. If
-// no server answers, it closes the session, so that other processes do not count this one for long.
+// withdraw deletes this process's znode and reports whether the process had already been admitted. If no
+// server replies, it closes the session, so that other processes do not keep counting this one.
 func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
@@ -327,13 +328,13 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 	if err == nil || errors.Is(err, ops.ErrNoNode) {
 		return through, nil
 	}
-	if !errors.Is(err, errMayBeCounted) { // otherwise the znode is deleted
+	if !errors.Is(err, errMayBeCounted) { // with errMayBeCounted, the znode is already deleted
 		_ = c.Close() // the session expires even if this fails
 	}
 	return false, err
 }
 
-// parseState returns n, and the sequence number of the last process that was let through.
+// parseState returns the barrier size and the sequence number of the last admitted process.
 func parseState(path string, data []byte) (n int, last int64, err error) {
 	n, last, ok := recipelayout.ParseMeeting(data)
 	if len(data) == 0 {

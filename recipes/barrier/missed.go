@@ -13,15 +13,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A process whose session has ended cannot tell from its sequence number whether it was counted: the rounds skip
-// the numbers of processes that had gone. So a round that skips numbers records them. The record is a
-// sibling of the barrier: a child would count as a member of a double barrier and keep the path from being deleted,
-// and the releases refuse a value with more in it.
+// After losing its session, a process cannot infer from its sequence number alone whether it was counted,
+// because a round skips the numbers of processes that have left. A round therefore records the numbers that
+// it skips. The record is stored in a sibling of the barrier's znode. A child would count as a member of a
+// double barrier and would prevent deleting the path, and older zooctl releases reject extra data in the
+// barrier's own znode.
 
-// gap is the sequence numbers from first to last.
+// gap is an inclusive range of skipped sequence numbers.
 type gap struct{ first, last int64 }
 
-// maxGaps limits the record. Older gaps are merged, so that a process that was away that long waits again.
+// maxGaps limits the size of the record. The oldest gaps are merged, so a process that was disconnected for
+// that long considers itself skipped and waits again.
 const maxGaps = 500
 
 // gapsBefore returns the numbers after last that a round skips.
@@ -64,13 +66,14 @@ func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists
 	switch {
 	case !ok:
 		return nil, true, errOther(m.path, "%s has other data", missedPath(m.path))
-	case created != m.created: // of a barrier that was deleted
+	case created != m.created: // left over from a deleted barrier at the same path
 		return nil, true, nil
 	}
 	return gaps, true, nil
 }
 
-// deleteMissed deletes the record of a barrier that was deleted. One that remains does no harm, so errors do not count.
+// deleteMissed deletes the gap record of a deleted barrier. Errors are ignored, because a leftover record is
+// harmless.
 func deleteMissed(ctx context.Context, c *ops.Conn, path string) {
 	data, stat, _ := c.Get(ctx, missedPath(path))
 	if _, _, ok := parseMissed(data); !ok {
@@ -101,8 +104,9 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 
 var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
 
-// wasCounted reports whether a round has counted the znode of this process, which is gone and whose turn is over. n,
-// last and version are the present state of the barrier.
+// wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and
+// the barrier has advanced to or past its sequence number. n, last and version describe the barrier's current
+// state.
 func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64, version int32) (bool, error) {
 	gaps, _, err := m.readGaps(ctx, c)
 	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
@@ -111,9 +115,10 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	if err != nil || skippedIn(gaps, m.number, m.number) > 0 {
 		return false, err
 	}
-	// Each round writes the parent once and counts n numbers. If more have passed, one has not recorded its gaps.
+	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
+	// than the rounds and recorded gaps explain, some round did not record its gaps.
 	passed, rounds := last-m.before-skippedIn(gaps, m.before+1, last), int64(version-m.version)
-	if m.number != last && passed > rounds*int64(max(n, m.n)) { // fewer pass if a write has only changed n
+	if m.number != last && passed > rounds*int64(max(n, m.n)) { // passed can be smaller if a write only changed n
 		return false, errMayBeSkipped
 	}
 	return true, nil

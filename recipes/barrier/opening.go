@@ -16,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// More than n members may wait when a double barrier opens. The ready znode therefore names the last transaction
-// whose member is in the round, in a line of its data. Other libraries write no such line, and let all members in.
+// admittedMark starts the line in the ready znode's data that gives the highest czxid admitted to the round.
+// The line is needed because more than n members may be waiting when a double barrier opens. Other libraries
+// do not write it, and admit all members.
 const admittedMark = recipelayout.ReadyAdmits
 
 // readyData returns the data of the ready znode with a verdict, which may be "".
@@ -25,7 +26,7 @@ func readyData(verdict string, admitted int64) []byte {
 	return fmt.Appendf(nil, "%s\n%s%d", verdict, admittedMark, admitted)
 }
 
-// parseReady returns the verdict, if there is one, and the last transaction whose member is in the round.
+// parseReady returns the verdict, if any, and the highest czxid admitted to the round.
 func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
 	verdict, number, _ := strings.Cut(string(data), "\n"+admittedMark)
 	admitted, err := strconv.ParseInt(number, 10, 64)
@@ -35,8 +36,8 @@ func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
 	return verdict, admitted
 }
 
-// awaitOpening returns when the barrier opens. in is false if it has opened for others, or if the member's znode was
-// deleted.
+// awaitOpening blocks until the barrier opens, and reports whether this member was admitted. It also returns
+// false if the member's znode was deleted.
 func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 	var own ops.Stat
 	var deleted <-chan ops.Event
@@ -69,8 +70,8 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 	}
 }
 
-// readOpening reports whether the barrier has opened, and whether for this member. Otherwise it opens the barrier if
-// it can, and returns the event to wait for, or nil if the state has to be read again.
+// readOpening reports whether the barrier has opened, and whether this member was admitted. If the barrier is
+// still closed, it tries to open it, and returns a watch to wait on, or nil if the state must be reread.
 func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (over, in bool, change <-chan ops.Event, err error) {
 	if !created {
 		_, there, change, err := m.c.ExistsW(ctx, m.readyPath())
@@ -83,7 +84,7 @@ func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (o
 	}
 	data, stat, err := m.c.Get(ctx, m.readyPath())
 	switch {
-	case errors.Is(err, ops.ErrNoNode): // a member on kazoo deletes it when it begins to leave
+	case errors.Is(err, ops.ErrNoNode): // a kazoo member deletes the ready znode when it starts to leave
 		m.opened, m.admitted = math.MaxInt64, math.MaxInt64
 		return created, created, nil, nil
 	case err != nil:
@@ -96,12 +97,13 @@ func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (o
 			return false, false, nil, err
 		}
 	}
-	finished := verdict == succeeded && m.halts() // that takes all members of the round that halt
+	finished := verdict == succeeded && m.halts() // success requires every halting member, so this one was not in the round
 	return true, own.Czxid <= admitted && !finished, nil, nil
 }
 
-// maxAlwaysListed is the number of members up to which each newcomer compares its n with theirs. In a larger crowd
-// only the one does that may complete it, or all would read all names.
+// maxAlwaysListed is the member count up to which every new arrival lists the members to check that they
+// agree on n. Beyond it, only an arrival that may complete the round lists them, which avoids quadratic
+// traffic.
 const maxAlwaysListed = 64
 
 // open opens the barrier if it has n members at that moment. It returns change if the member has to
@@ -129,9 +131,9 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 		ready = readyData("", round[m.n-1].order)
 	}
 	txn := append(admit(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
-	// The version of the parent tells this ready znode from that of the round before: see deleteReady.
+	// Bump the parent's version to distinguish this ready znode from the previous round's; see deleteReady.
 	_, err = m.c.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
-	if errors.Is(err, ops.ErrNoAuth) { // a member needs no permission to write
+	if errors.Is(err, ops.ErrNoAuth) { // members are not required to have write permission
 		_, err = m.c.Recipe(m.path).Multi(ctx, txn)
 	}
 	if isConflict(err) {
@@ -140,7 +142,8 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	return change, err
 }
 
-// arrivals returns the members in the order of their arrival. If that makes no difference, it does not read it.
+// arrivals returns the members in order of arrival. If the order cannot matter, it skips reading their stats
+// and returns them sorted by name.
 func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 	names, parent, err := m.c.Children(ctx, m.path)
 	if err != nil {

@@ -16,13 +16,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Run runs a command while m is in the barrier, leaves the barrier, and returns when all members
-// have left. It waits for the other members no longer than patience, unless that is 0, and then
-// fails with [recipes.ErrWaited].
+// Run runs a command while m is in the barrier, leaves the barrier, and returns when all members have left.
+// If timeout is not 0, Run waits at most that long for the other members and then fails with
+// [recipes.ErrWaitTimeout].
 //
-// m also leaves when the command fails, so that the other members can finish. If the command has
-// failed, Run returns its exit code without the error of the wait. If the session is lost, Run
-// ends the command and reports the loss in the Outcome; so does a loss while m waits.
+// m leaves even if the command fails, so that the other members can finish. A failed command's exit code
+// takes precedence over a wait timeout. If the session is lost, Run terminates the command and reports the
+// loss in the Outcome. A loss during the final wait is reported in the same way.
 func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Duration) (runner.Outcome, error) {
 	round, stop := m.watchVerdict(ctx)
 	defer stop()

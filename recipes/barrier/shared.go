@@ -8,14 +8,14 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// ErrOther is a path with other data, or with processes that wait for another number.
+// ErrOther means that the path contains unrelated data, or that other processes use it with a different
+// barrier size.
 var ErrOther = errtext.New(recipes.ErrBadData, "the path is used for another barrier")
 
-// maxCheckBytes is the size of the check of one member in a request, without the path of the
-// barrier.
+// maxCheckBytes is the maximum encoded size of one member's check operation, excluding the barrier's path.
 const maxCheckBytes = 80
 
-// checkSize refuses a number of members that one transaction cannot check.
+// checkSize rejects a barrier size that is below 1 or too large to check in one transaction.
 func checkSize(path string, n int) error {
 	if n < 1 {
 		return errtext.New(ops.ErrBadArguments, "%d members: want 1 or more", n)
@@ -26,8 +26,8 @@ func checkSize(path string, n int) error {
 	return nil
 }
 
-// isConflict reports whether a transaction was refused because another process was faster, so
-// that the state must be read again.
+// isConflict reports whether a transaction lost a race with another process, so that the state must be
+// reread.
 func isConflict(err error) bool {
 	for _, kind := range []error{ops.ErrNoNode, ops.ErrBadVersion, ops.ErrNodeExists} {
 		if errors.Is(err, kind) {

@@ -6,15 +6,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Waiter waits at a gate or a latch, and can continue with another session. It remembers which znode it has seen,
-// and so notices what has happened while it had no server.
+// Waiter waits at a gate or a latch and can resume on a new session. It remembers the znode's czxid, so it
+// can detect that the znode was deleted and recreated while the client was disconnected.
 type Waiter struct {
 	Path string
 
-	created int64 // the transaction that created the znode; 0 until the waiter has seen one
+	created int64 // 0 until the waiter has seen the znode
 }
 
-// isAnother reports whether a znode has replaced the one that the waiter saw first.
+// wasRecreated reports whether stat belongs to a different znode than the one the waiter saw first.
 func (w *Waiter) isAnother(stat ops.Stat) bool {
 	w.created = cmp.Or(w.created, stat.Czxid)
 	return stat.Czxid != w.created

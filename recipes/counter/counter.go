@@ -49,7 +49,8 @@ func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 	}
 }
 
-// keep comes before the first write to the znode, which a lock may have created as a container.
+// ensurePersistent must be called before the first write. A lock may have created the znode as a container,
+// which the servers would delete together with the counter's value.
 func (k *Counter) keep(ctx context.Context, stat ops.Stat) error {
 	if stat.Version != 0 || stat.DataLength > 0 {
 		return nil
@@ -68,7 +69,7 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 		if err == nil {
 			err = k.keep(ctx, stat)
 		}
-		if err == nil || errors.Is(err, ops.ErrNoAuth) { // a writer needs no permission to read
+		if err == nil || errors.Is(err, ops.ErrNoAuth) { // writers are not required to have read permission
 			_, err = k.c.Set(ctx, k.path, data, ops.Any)
 		}
 		if errors.Is(err, ops.ErrNoNode) {
@@ -83,11 +84,10 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 	}
 }
 
-// Add adds delta and returns the sum. A missing counter is created with the value 0.
+// Add adds delta and returns the new value. A missing counter is first created with the value 0.
 //
-// If the connection is lost during the write and the znode has changed afterwards, the change may
-// be this one or that of another client. The error is ops.ErrOutcomeUnknown then, and Add does
-// not try again.
+// If the connection is lost during the write and the znode turns out to have changed, Add cannot know whether
+// its own write or another client's was applied. It then fails with ops.ErrOutcomeUnknown and does not retry.
 func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	for {
 		v, stat, err := k.read(ctx)
@@ -112,8 +112,8 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	}
 }
 
-// Swap replaces the value with v if it is old, and returns the current value. It treats an
-// unknown outcome as Add does.
+// Swap is a compare-and-swap: it sets the value to v if it equals old. It returns the resulting value, and
+// handles an unknown outcome as Add does.
 func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bool, err error) {
 	for {
 		now, stat, err := k.read(ctx)
@@ -143,14 +143,14 @@ func (k *Counter) create(ctx context.Context) error {
 	return err
 }
 
-// setAt sets the value if the znode has the given version, and reports whether it did.
+// compareAndSet sets the value if the znode has the given version, and reports whether it did.
 func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool, err error) {
 	data, err := k.format.Encode(v)
 	if err != nil {
 		return false, wrapError(k.path, err)
 	}
-	// At most one write to a version is applied, so a write without an answer can be repeated. If
-	// the repetition is refused, either the first attempt or another client has changed the znode.
+	// At most one write per version is applied, so a write that got no reply is safe to retry. If the retry
+	// is rejected, either the first attempt or another client has changed the znode.
 	var unsure error
 	for {
 		err := k.write(ctx, data, version)

@@ -1,10 +1,9 @@
-// Package counter is a number in a znode that several processes change.
+// Package counter implements a shared integer counter stored in a znode. [New] returns a [Counter] with
+// atomic operations, and [Next] generates unique, increasing numbers.
 //
-// What it promises: a change is applied to the value that it was computed from, or not at all. A
-// change of unknown outcome is repeated only if the first attempt was certainly not applied. A
-// value is read only in the [Format] that the caller names; other data is an error. [Next]
-// returns numbers that no other caller gets.
+// Updates use compare-and-set, so a change is applied to the value that it was computed from, or not at all.
+// A change with an unknown outcome is never applied twice, and overflow is an error.
 //
-// What it never does: guess the format, because the text "1234" is as long as an int32, or let a
-// value overflow.
+// The caller specifies the [Format], and data in any other format is an error. The format is never guessed,
+// because the text "1234" has the same length as an int32.
 package counter

@@ -23,15 +23,15 @@ const (
 // Formats returns all formats.
 func Formats() []Format { return []Format{Text, Int32, Int64} }
 
-// The errors of values. Test for them with errors.Is.
+// Errors for invalid values. Test for them with errors.Is.
 var (
-	// ErrFormat is a znode whose data is no number in the format.
+	// ErrFormat means that the znode's data is not a number in the requested format.
 	ErrFormat = errtext.New(recipes.ErrBadData, "it holds no number in this format")
-	// ErrRange is a number outside the range of the format.
+	// ErrRange means that a number is outside the range of the format.
 	ErrRange = errtext.New(recipes.ErrBadData, "the number does not fit into the format")
 )
 
-// Decode reads a value.
+// Decode parses znode data in format f.
 func (f Format) Decode(data []byte) (int64, error) {
 	if len(data) == 0 {
 		return 0, nil
@@ -46,8 +46,8 @@ func (f Format) Decode(data []byte) (int64, error) {
 	case f == Text:
 		return 0, errtext.New(ErrFormat, "its %d bytes are no decimal number; it may have another format", len(data))
 	case isText:
-		// This also refuses the few thousand integers whose bytes are all digits: a text read as such a number
-		// would be wrong by hundreds of millions.
+		// This also rejects the rare binary integers whose bytes are all ASCII digits. Misreading text as
+		// binary would be worse: the result would be off by hundreds of millions.
 		return 0, errtext.New(ErrFormat, "it holds the text %q, not an %s", data, f)
 	case f == Int32 && len(data) == 4:
 		return int64(int32(binary.BigEndian.Uint32(data))), nil
@@ -57,7 +57,7 @@ func (f Format) Decode(data []byte) (int64, error) {
 	return 0, errtext.New(ErrFormat, "its %d bytes are no %s", len(data), f)
 }
 
-// Encode writes a value.
+// Encode returns the znode data for v in format f.
 func (f Format) Encode(v int64) ([]byte, error) {
 	switch f {
 	case Int32:

@@ -9,9 +9,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Next returns a number that no other call gets for the same path, and that is greater than all
-// numbers before: the count of writes to the znode, which is its version. Numbers may be skipped.
-// The znode is created if it is missing, and must not be used for anything else.
+// Next returns a number that is unique for path and greater than all numbers returned before. It writes to
+// the znode and returns the new version. Numbers may be skipped. The znode is created if it is missing, and
+// must not be used for anything else.
 func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	for {
 		stat, err := touch(ctx, c, path)
@@ -25,7 +25,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	}
 }
 
-// touch increases the version of the empty znode. It writes null data, by which a backup knows that the
+// touch increments the version of the empty znode. It writes null data, which signals to a backup that the
 // version matters even if the znode has children.
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, path)

@@ -1,15 +1,14 @@
-// Package election elects one leader among many candidates: the first in the queue at a path.
+// Package election implements leader election. The leader is the first candidate in the wait queue at a path.
 //
-// A candidate asks for the path as for a lock, of the kind [recipes.Latch], with its name as the
-// data:
+// To become a candidate, acquire a lock of kind [recipes.Latch], with the candidate's name as the data:
 //
 //	h, err := recipes.Acquire(ctx, conn, "/leaders/billing", recipes.LockOptions{Kind: recipes.Latch, Data: []byte("db2")})
 //
-// There is one leader at a time, also among services that use Curator's LeaderLatch. A leader
-// learns that it has lost leadership before another candidate can lead. [Current] returns the
-// leader, [Follow] reports every change. Neither returns a former leader, even if the server is
-// behind the others.
+// There is at most one leader at a time, even if some candidates use Curator's LeaderLatch. A leader learns
+// that it has lost leadership before another candidate can take over. [Current] returns the leader, and
+// [Follow] reports changes. Neither returns a stale leader, even if the connected server lags behind the
+// others.
 //
-// [Resign] asks a leader to resign. A leader whose work has the context of [Term] does so, and
-// the next candidate leads after that work has ended.
+// [Resign] asks a leader to step down. To honor such requests, a leader runs its work with the context from
+// [Term]. The next candidate takes over after that work has stopped.
 package election

@@ -15,13 +15,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// ErrResign ends the context of a leader that was asked to resign.
+// ErrResign is the cause with which a [Term] context is canceled when the leader is asked to resign.
 var ErrResign = errors.New("asked to resign")
 
 // Leader is the leader of an election.
 type Leader struct {
 	ID    string `json:"id"`
-	Fence int64  `json:"fence"` // greater than that of every leader before: see [recipes.Held.Fence]
+	Fence int64  `json:"fence"` // the fencing token; see [recipes.Held.Fence]
 	Node  string `json:"node"`  // the path of its znode
 }
 
@@ -52,8 +52,8 @@ func Current(ctx context.Context, c *ops.Conn, path string) (*Leader, error) {
 	return nil, nil
 }
 
-// newLeader describes the first candidate. Without a value its ID is what its name tells: Solr and ZooKeeper's own
-// recipe call their znodes SESSION-ID-n_SEQ.
+// newLeader builds a Leader from the first candidate's znode. If the znode has no data, the ID comes from its
+// name: Solr and ZooKeeper's own recipe name their znodes SESSION-ID-n_SEQ.
 func newLeader(node string, data []byte, stat ops.Stat) *Leader {
 	name := ops.Base(node)
 	if stem, _, found := strings.Cut(name, "-n_"); found {
@@ -65,8 +65,8 @@ func newLeader(node string, data []byte, stat ops.Stat) *Leader {
 	return &Leader{cmp.Or(idOf(data), name), stat.Czxid, node}
 }
 
-// idOf returns the name in the data of a znode: its first line. A second one may ask a holder
-// to give up, as [recipes.Ask] does.
+// idOf returns the candidate's name, which is the first line of the znode data. A second line may hold a
+// revocation request from [recipes.Ask].
 func idOf(data []byte) string {
 	id, _, _ := strings.Cut(string(data), "\n")
 	return id
@@ -77,12 +77,12 @@ var answerTime = 3 * time.Second
 
 var errNoAnswer = errors.New("the leader does not answer")
 
-// Resign asks a leader to resign, and returns when its work has ended and it has resigned. With try it fails
-// with [recipes.ErrBusy] instead of waiting.
+// Resign asks a leader to resign, and blocks until the leader has stopped its work and stepped down. If try
+// is set, it fails with [recipes.ErrBusy] instead of blocking.
 //
-// With now it deletes the znode of a leader that does not confirm the request within 3 s. Curator's
-// LeaderLatch never confirms. The old leader notices the loss only after the next one leads. With now and try
-// it deletes the znode without asking.
+// If now is set, Resign deletes the znode of a leader that does not acknowledge the request within 3 seconds.
+// Curator's LeaderLatch never acknowledges. The old leader then notices the loss only after its successor has
+// taken over. If both now and try are set, Resign deletes the znode without asking.
 func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 	if !now {
 		return l.resign(ctx, c, try, false)
@@ -104,11 +104,11 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 	})
 }
 
-// resign asks the leader to resign and returns when its znode is deleted; with answer also when the leader has
-// confirmed the request.
+// resign asks the leader to resign and blocks until its znode is deleted. If untilAck is set, it also returns
+// once the leader has acknowledged the request.
 //
-// The request is the first change of the znode, the confirmation the second. A request by [recipes.Ask] adds a
-// line to the data; the confirmation keeps the name only.
+// The first write to the znode is the request, and the second is the acknowledgment. A request from
+// [recipes.Ask] appends a line to the data, whereas the acknowledgment contains only the name.
 func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) error {
 	return reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		data, stat, change, err := c.GetW(ctx, l.Node)
@@ -135,13 +135,14 @@ func removeLeader(ctx context.Context, c *ops.Conn, l *Leader) error {
 	return nil
 }
 
-// Term returns a context for the work of the leader with the znode node. It ends with the cause ErrResign when
-// the leader is asked to resign. The caller must call the returned function, which ends it too.
+// Term returns a context for the work of the leader that owns node. The context is canceled with cause
+// ErrResign when the leader is asked to resign. The caller must call the returned function, which also
+// cancels the context.
 func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func()) {
 	term, end := context.WithCancelCause(ctx)
 	listening, stop := context.WithCancel(ctx)
 	done := make(chan struct{})
-	go func() { // ends with listening, or when the znode or the session is gone
+	go func() { // exits when listening is canceled, or the znode or the session is gone
 		defer close(done)
 		var data []byte
 		var stat ops.Stat
@@ -151,7 +152,7 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 		})
 		if err == nil {
 			end(ErrResign)
-			_, _ = c.Set(listening, node, []byte(idOf(data)), stat.Version) // the confirmation; without it, the znode may be deleted
+			_, _ = c.Set(listening, node, []byte(idOf(data)), stat.Version) // acknowledge, or the requester may delete the znode
 		}
 	}()
 	return term, func() {

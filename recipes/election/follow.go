@@ -9,10 +9,10 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Follow yields the leader at path, at once and after every change, and nil when there is none. It may skip a
-// leader whose successor is already known, but never the last one. It continues after the loss of a server or
-// a session, with a new session from dial. tell, which may be nil, gets a line for the user when no server
-// answers, and when one answers again. Follow ends with an error or with ctx.
+// Follow yields the current leader at path and then each new leader, or nil when there is none. It may skip a
+// leader that has already been replaced, but never the latest one. It survives connection loss and session
+// expiry, using dial to open a new session. onMessage, if not nil, receives a message for the user when the
+// servers become unreachable and when they are back. The sequence stops after an error or when ctx is done.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
 		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})
@@ -42,7 +42,7 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(li
 	}
 }
 
-// caughtUp syncs each new session first: its server may lag behind, and would return a former leader.
+// withSync wraps dial to sync each new session, because a lagging server could return a stale leader.
 func caughtUp(dial watch.Dial, path string) watch.Dial {
 	return func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		c, err := dial(ctx, seen)

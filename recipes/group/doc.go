@@ -1,13 +1,14 @@
-// Package group keeps lists of running processes: the members of a group.
+// Package group implements group membership: a list of running processes. [Member.Stay] joins a group, [List]
+// and [Follow] report its members, and [Gather] waits for a minimum number of them.
 //
-// A member is an ephemeral znode named by its ID. It exists while the member's session lives and
-// its health check succeeds. A member whose znode was deleted joins again. A member whose ID is in
-// use waits until the other one has gone: after a crash, that is the same process, whose session
-// has not expired yet.
+// A member is an ephemeral znode named after its ID. It exists while the member's session is alive and its
+// health check succeeds. A member whose znode is deleted rejoins. A member whose ID is in use waits until the
+// other znode is gone; after a crash, that znode belongs to its own previous session, which has not expired
+// yet.
 //
-// A group is a list, not a lock: a process whose session has expired is no longer a member, but may
-// still be running.
+// A group is a list, not a lock: a process whose session has expired is no longer a member, but may still be
+// running.
 //
-// Members are those of Curator's GroupMember. kazoo's Party looks for names that contain
-// "__party__", and does not see them.
+// Groups are compatible with Curator's GroupMember. kazoo's Party does not see the members, because it looks
+// for names that contain "__party__".
 package group

@@ -16,10 +16,10 @@ type Change struct {
 	Entry
 }
 
-// Follow yields the members of the group at path, and then every change, until ctx ends, whose
-// cause is the last error. It continues after the loss of a server or a session, and then yields what
-// has changed meanwhile, except for members that have joined and left again. tell gets a line for
-// the user when no server answers, and when one does again.
+// Follow yields the current members of the group at path and then every change. When ctx is done, it yields
+// the cause of ctx as a final error. It survives connection loss and session expiry, and then yields the net
+// changes, so a member that joined and left in between is not reported. onMessage receives a message for the
+// user when the servers become unreachable and when they are back.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(string)) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w, err := watch.Open(ctx, dial, watch.Options{Paths: []string{path}, Recursive: true, Values: true, Initial: true, OnMessage: onMessage})

@@ -17,8 +17,8 @@ type Entry struct {
 	Since time.Time // only if requested
 }
 
-// List returns the members of the group at path in the order of their IDs, with long also
-// their data.
+// List returns the members of the group at path, sorted by ID. If long is set, it also fills in Data and
+// Since.
 func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, error) {
 	names, _, err := c.Children(ctx, path)
 	if err != nil {

@@ -17,11 +17,11 @@ import (
 
 // Member is a member of a group.
 type Member struct {
-	ID     string // "" is the host and the process id
+	ID     string // defaults to "host:pid"
 	Data   []byte
 	Unique bool // fail with [recipes.ErrBusy] if another member has this ID, instead of waiting until it has left
 
-	Health func(context.Context) error // the member is in the group only while it returns nil; nil is no check
+	Health func(context.Context) error // optional health check; the member is in the group only while it returns nil
 	Every  time.Duration               // interval between two calls of Health; 0 is 10 seconds
 
 	Joined func(*ops.Conn) // called whenever the member has joined; may be nil
@@ -41,11 +41,11 @@ func (m *Member) interval() time.Duration {
 	return m.Every
 }
 
-// errOther means that a znode with the name of the member is not ephemeral, so it is no member.
+// errNotMember means that the member's name is taken by a persistent znode.
 var errOther = errtext.New(recipes.ErrBadData, "a znode of that name is there which is no member")
 
-// Stay keeps m in the group at path until ctx ends, and then removes it. It returns the cause of ctx, or the
-// reason why m cannot be in the group. After the loss of the session it can be called again with a new one.
+// Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
+// or the error that prevents membership. If the session is lost, Stay can be called again with a new one.
 func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	node := ops.Join(path, m.id())
 	if err := ops.CheckPath(node); err != nil {
@@ -82,8 +82,8 @@ func (m *Member) notify(format string, args ...any) {
 // startCheck is the time between the first two checks of a member that has not joined yet.
 const startCheck = 100 * time.Millisecond
 
-// awaitHealthy returns when the member is healthy. A member that has not joined yet is starting: it is checked more
-// often at first, and failed checks are not reported.
+// awaitHealthy blocks until the health check succeeds. If starting is set, the checks begin at a short
+// interval that doubles up to m.Every, and failures are not reported until then.
 func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	pause, warned := m.interval(), false
 	if starting {
@@ -172,13 +172,13 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 			return true, context.Cause(ctx)
 		case <-ask:
 			if m.Health(ctx) != nil && ctx.Err() == nil {
-				return false, nil // recover tells the user
+				return false, nil // awaitHealthy notifies the user
 			}
 		}
 	}
 }
 
-// leave deletes the member's znode, or ends the session if that fails.
+// leave deletes the member's znode, or closes the session if that fails.
 func (m *Member) leave(c *ops.Conn, node string) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
@@ -196,9 +196,9 @@ func (m *Member) leave(c *ops.Conn, node string) {
 	}
 }
 
-// Presence is the lease of a command that runs while its member is in a group. It is never lost,
-// since a group is no lock. It names the session, so that [runner.Run] starts a guard, which ends
-// the membership if this program is killed.
+// Presence is the lease for a command that runs while its process is a group member. It is never lost, since
+// a group is not a lock. It exposes the session so that [runner.Run] starts a watchdog, which removes the
+// member if this program is killed.
 //
 // [runner.Run]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Run
 type Presence struct{ Session *ops.Conn }
@@ -212,8 +212,8 @@ func (Presence) Lost() <-chan struct{} { return nil }
 // Err returns nil.
 func (Presence) Err() error { return nil }
 
-// Conn returns the session with which the member joined. If it was lost meanwhile, the guard
-// cannot end the next one, and the member stays until that one expires.
+// Conn returns the session with which the member joined. If that session has since been replaced, the
+// watchdog cannot close the new one, and the member remains listed until the new session expires.
 func (p Presence) Conn() *ops.Conn { return p.Session }
 
 // Grace returns 0.

@@ -20,9 +20,10 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// The file of a lock begins with its status in statusSize bytes, including blanks and a newline: the time
-// until which the lock is held, by the clock of [ops.Awake], or the reason why it is lost. A [Holder] in JSON
-// follows. The keeper holds a lock on the file as long as it lives.
+// statusSize is the size of the status line at the start of a lock file, including space padding and the
+// newline. The status is either the deadline until which the lock is held, on the [ops.MonotonicNow] clock,
+// or the reason why the lock was lost. A JSON-encoded [Holder] follows. The holder process keeps an flock on
+// the file for as long as it runs.
 const statusSize = 256
 
 func writeStatus(f *os.File, status string) error {
@@ -30,8 +31,8 @@ func writeStatus(f *os.File, status string) error {
 	return err
 }
 
-// writeDeadline writes the time until which the lock is certainly held if the keeper writes nothing more, for
-// example because its machine is paused.
+// writeDeadline writes the time until which the lock is guaranteed to be held, even if the holder stops
+// updating the file, for example because the machine is paused.
 func writeDeadline(f *os.File, held *recipes.Held) error {
 	deadline := ops.MonotonicNow() + time.Until(held.Deadline()) - held.Grace()
 	return writeStatus(f, strconv.FormatInt(int64(deadline), 10))
@@ -45,7 +46,7 @@ func writeHolder(f *os.File, h Holder) error {
 	return err
 }
 
-// open opens the file of a lock. It fails with ErrLost if the keeper has removed it.
+// open opens a lock file. It fails with ErrLost if the holder has removed the file.
 func open(file string) (*os.File, error) {
 	f, err := os.Open(file)
 	if errors.Is(err, os.ErrNotExist) {
@@ -54,7 +55,7 @@ func open(file string) (*os.File, error) {
 	return f, err
 }
 
-// Read returns the holder from the file of a lock. The lock may be lost.
+// Read returns the holder recorded in a lock file. It does not check that the lock is still held.
 func Read(file string) (h Holder, err error) {
 	f, err := open(file)
 	if err != nil {
@@ -68,8 +69,8 @@ func Read(file string) (h Holder, err error) {
 	return h, err
 }
 
-// Check fails with ErrLost if the lock with that file is not held. It sends no request, and takes
-// microseconds.
+// Check fails with ErrLost if the lock described by the lock file is no longer held. It does not contact a
+// server, and takes microseconds.
 func Check(file string) error {
 	f, err := open(file)
 	if err != nil {
@@ -79,7 +80,8 @@ func Check(file string) error {
 	return checkHolder(f)
 }
 
-// readDeadline returns the deadline in the file, or the loss that the keeper has written instead.
+// readDeadline returns the deadline in the lock file, or an ErrLost with the reason that the holder wrote
+// instead.
 func readDeadline(f *os.File) (int64, error) {
 	status := make([]byte, statusSize)
 	n, _ := f.ReadAt(status, 0) // a short file has no deadline
@@ -108,8 +110,8 @@ func holderRuns(f *os.File) bool {
 	return unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil
 }
 
-// Release ends the keeper of the lock with that file, and returns when the lock is released. It fails with
-// ErrLost if the lock was lost before.
+// Release asks the holder process of a lock file to exit, and blocks until the lock is released. It fails
+// with ErrLost if the lock had already been lost.
 func Release(ctx context.Context, file string) error {
 	f, err := open(file)
 	if err != nil {
@@ -121,12 +123,12 @@ func Release(ctx context.Context, file string) error {
 		return err
 	}
 	lost := checkHolder(f)
-	if holderRuns(f) { // otherwise the PID may be that of another process
-		_ = writeRequest(file) // after a failure the keeper sees the wait below
+	if holderRuns(f) { // otherwise the PID may have been reused
+		_ = writeRequest(file) // if this fails, the holder detects the blocked Flock below instead
 		_ = unix.Kill(h.PID, unix.SIGTERM)
 	}
 	ended := make(chan struct{})
-	go func() { // ends with the keeper
+	go func() { // exits when the holder does
 		defer close(ended)
 		defer f.Close()
 		for unix.Flock(int(f.Fd()), unix.LOCK_SH) == unix.EINTR {

@@ -1,11 +1,13 @@
-// Package hold keeps a lock for a shell script, which acquires the lock with one command and continues.
+// Package hold keeps a lock on behalf of a shell script, which acquires the lock with one command and then
+// continues.
 //
-// A keeper, which is a background process, holds the lock until the script has ended. It writes the time until
-// which the lock is held to a file, so that [Check] only has to read the file. If the keeper is killed, Check
-// reports the lock as lost, although the servers keep it until the session expires.
+// A background process, the holder, calls [Keep] or [KeepUntilReleased] to hold the lock until the script
+// exits. It periodically writes the lease deadline to a local lock file, so [Check] only has to read that
+// file. [Release] releases the lock early. If the holder is killed, Check reports the lock as lost, although
+// the servers keep it until the session expires.
 //
-// The keeper does not stop a script that has lost its lock: the script has to check. Package runner stops
-// commands that lose their lock.
+// The holder does not stop a script that has lost its lock; the script has to check. Use package runner to
+// stop a command automatically.
 package hold
 
 import (
@@ -13,15 +15,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// EnvHold names the files of the locks that a script holds, with ":" between them.
+// EnvHold is the environment variable that lists a script's lock files, separated by colons.
 const EnvHold = "ZOOCTL_HOLD"
 
 // ErrLost means that a script has lost its lock.
 var ErrLost = errtext.New(ops.ErrSessionExpired, "the lock is lost")
 
-// Holder is the constant part of a lock's file.
+// Holder describes the holder process and its lock. It is the immutable part of a lock file.
 type Holder struct {
-	PID   int    `json:"pid"` // of the keeper
+	PID   int    `json:"pid"` // the holder's process ID
 	Path  string `json:"path"`
 	Node  string `json:"node"`
 	Fence int64  `json:"fence"`

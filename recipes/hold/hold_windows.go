@@ -29,5 +29,5 @@ func Release(context.Context, string) error { return runner.ErrUnsupported }
 // Ended returns runner.ErrUnsupported.
 func Ended(int) (<-chan struct{}, error) { return nil, runner.ErrUnsupported }
 
-// Lives reports whether there may be a process pid.
+// Lives reports whether a process with the given PID may exist.
 func Lives(pid int) bool { return pid > 0 }

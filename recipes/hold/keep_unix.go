@@ -18,15 +18,15 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// Keep keeps a lock until ctx ends, and then releases it. It calls begun with the name of the file for
-// [Check], and lost if the lock is lost. The file exists until ctx ends, even after a loss, so that the script
-// can still check.
+// Keep holds a lock until ctx is done, and then releases it. It calls begun with the name of the lock file to
+// pass to [Check], and calls lost if the lock is lost. The file exists until ctx is done, even after a loss,
+// so that the script can still check it.
 func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
 	return keep(ctx, held, func(f *os.File) error { return begun(f.Name()) }, lost)
 }
 
-// KeepUntilReleased is [Keep] that also ends when another process calls [Release]. Meanwhile it handles SIGTERM, which
-// by itself releases nothing.
+// KeepUntilReleased is like [Keep], but also returns when another process calls [Release]. It intercepts
+// SIGTERM while it runs; the signal alone does not release the lock.
 func KeepUntilReleased(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
 	terms := make(chan os.Signal, 1)
 	signal.Notify(terms, unix.SIGTERM)
@@ -36,7 +36,7 @@ func KeepUntilReleased(ctx context.Context, held *recipes.Held, begun func(file 
 	ctx, release := context.WithCancel(ctx)
 	defer release()
 	return keep(ctx, held, func(f *os.File) error {
-		requests.Go(func() { // ends with ctx
+		requests.Go(func() { // exits when ctx is done
 			awaitRequest(ctx, f, terms)
 			release()
 		})
@@ -51,7 +51,7 @@ func keep(ctx context.Context, held *recipes.Held, begun func(*os.File) error, l
 	}
 	defer func() {
 		_ = os.Remove(f.Name())
-		_ = f.Close() // after that, the file is no longer locked: the keeper has ended
+		_ = f.Close() // drops the flock, which signals that the holder is gone
 	}()
 	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX); err != nil {
 		return err
@@ -83,7 +83,7 @@ func keep(ctx context.Context, held *recipes.Held, begun func(*os.File) error, l
 		case <-ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 			defer cancel()
-			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // since the last heartbeat
+			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // deleted since the last heartbeat
 				_ = writeStatus(f, lease.ErrDeleted.Error())
 			}
 			return held.Release(ctx)

@@ -2,14 +2,14 @@ package hold
 
 import "golang.org/x/sys/unix"
 
-// Ended returns a channel that is closed when process pid has ended.
+// Ended returns a channel that is closed when process pid exits.
 func Ended(pid int) (<-chan struct{}, error) {
 	fd, err := unix.PidfdOpen(pid, 0)
 	if err != nil {
 		return pollEnd(pid) // a kernel before 5.3, or no such process
 	}
 	ended := make(chan struct{})
-	go func() { // ends with that process, or this one
+	go func() { // runs until process pid exits
 		defer close(ended)
 		defer func() { _ = unix.Close(fd) }()
 		for {

@@ -2,5 +2,5 @@
 
 package hold
 
-// Ended returns a channel that is closed when process pid has ended.
+// Ended returns a channel that is closed when process pid exits.
 func Ended(pid int) (<-chan struct{}, error) { return pollEnd(pid) }

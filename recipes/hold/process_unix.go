@@ -8,19 +8,19 @@ import (
 	"time"
 )
 
-// pollInterval is the interval for checking a process whose end the system does not report.
+// pollInterval is how often a process is polled when the OS cannot report its exit.
 const pollInterval = 100 * time.Millisecond
 
-// Lives reports whether there is a process pid.
+// Lives reports whether a process with the given PID exists.
 func Lives(pid int) bool { return pid > 0 && syscall.Kill(pid, 0) != syscall.ESRCH }
 
-// pollEnd returns a channel that is closed when process pid has ended.
+// pollExit returns a channel that is closed when process pid exits.
 func pollEnd(pid int) (<-chan struct{}, error) {
 	if !Lives(pid) {
 		return nil, fmt.Errorf("there is no process %d", pid)
 	}
 	ended := make(chan struct{})
-	go func() { // ends with that process, or this one
+	go func() { // runs until process pid exits
 		defer close(ended)
 		for Lives(pid) {
 			time.Sleep(pollInterval)

@@ -9,12 +9,14 @@ import (
 	"time"
 )
 
-// A keeper cannot take SIGTERM for the request to release its lock, since systemd sends one to every process of a
-// unit that it stops. So [Release] adds requestLine to the file, and its SIGTERM only makes the keeper read that. The
-// Release of earlier versions adds nothing; it shows by its wait for the lock on the file.
+// requestLine is appended to the lock file to request a release. The holder cannot treat SIGTERM alone as a
+// request, because systemd sends it to every process in a unit that it stops. The SIGTERM from [Release] only
+// prompts the holder to look for this line. Older zooctl versions append nothing, so the holder also accepts
+// a process that is waiting for the file's flock as a request.
 const requestLine = "\nrelease\n"
 
-// After a SIGTERM the keeper checks for a request at doubling intervals, since the wait begins after the signal.
+// After a SIGTERM, the holder polls for a request with exponential backoff, because the sender starts waiting
+// for the flock only after sending the signal.
 const (
 	firstRequestCheck = time.Millisecond
 	lastRequestCheck  = 10 * time.Second
@@ -40,7 +42,7 @@ func hasRequest(f *os.File) bool {
 	return err == nil && bytes.Equal(end, []byte(requestLine))
 }
 
-// awaitRequest returns when another process asks for the release of the lock with the file f, or when ctx ends.
+// awaitRequest blocks until another process requests a release through the lock file f, or ctx is done.
 func awaitRequest(ctx context.Context, f *os.File, terms <-chan os.Signal) {
 	var next <-chan time.Time
 	for pause := firstRequestCheck; ; pause *= 2 {

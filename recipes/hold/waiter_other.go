@@ -14,10 +14,12 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// waiterTime is far longer than [Check] has a file open.
+// waiterTime is how long a process must keep the lock file open to count as a waiter. [Check] closes the file
+// much sooner.
 const waiterTime = 200 * time.Millisecond
 
-// hasWaiter reports whether another process keeps f open. This system does not show who waits for a lock.
+// hasWaiter reports whether another process keeps f open. This is an approximation, because the OS does not
+// expose who is waiting for an flock.
 func hasWaiter(ctx context.Context, f *os.File) bool {
 	before := otherReaders(ctx, f)
 	return len(before) > 0 && await.Pause(ctx, waiterTime) &&
@@ -27,8 +29,8 @@ func hasWaiter(ctx context.Context, f *os.File) bool {
 func otherReaders(ctx context.Context, f *os.File) []string {
 	lsof, err := exec.LookPath("lsof")
 	if err != nil {
-		lsof = "/usr/sbin/lsof" // cron's PATH lacks that folder
+		lsof = "/usr/sbin/lsof" // this directory is not in cron's PATH
 	}
-	pids, _ := exec.CommandContext(ctx, lsof, "-t", "--", f.Name()).Output() // without it, there is no reader to see
+	pids, _ := exec.CommandContext(ctx, lsof, "-t", "--", f.Name()).Output() // on error, report no readers
 	return slices.DeleteFunc(strings.Fields(string(pids)), func(pid string) bool { return pid == strconv.Itoa(os.Getpid()) })
 }

@@ -1,11 +1,13 @@
-// Package lease computes how long an ephemeral znode certainly exists.
+// Package lease computes how long an ephemeral znode is guaranteed to exist. [Keep] starts a [Lease],
+// [Lease.Ready] waits until it is safe to start work, and [Lease.Lost] signals that the work must stop.
 //
-// Such a znode is a lock, a permit, leadership, or the claim on a task. The servers delete it when its session
-// expires, whatever the client believes. A [Lease] is lost before that can happen: early enough for a command
-// to end by itself, and with a deadline by which the command must have ended.
+// An ephemeral znode can represent a lock, a permit, leadership, or a claim on a task. The servers delete it
+// when its session expires, whether or not the client notices. A Lease is reported as lost before that can
+// happen, early enough for a command to shut down gracefully, and it provides a deadline by which the command
+// must have exited.
 //
-// A connected server and its answers prove nothing: a server that has lost the quorum still shows the client
-// its own znode after the session has expired. So a lease relies only on writes of the session that a quorum
-// has acknowledged ([ops.Conn.Elapsed]). Every few seconds the session sends one small transaction that
-// checks the znodes of all its leases and changes nothing.
+// An open connection and successful reads prove nothing: a server that has lost its quorum still shows the
+// client its own znode after the session has expired. A lease therefore relies only on writes that a quorum
+// has acknowledged; see [ops.Conn.Elapsed]. Every few seconds the session sends a heartbeat, a small
+// transaction that checks the znodes of all its leases and changes nothing.
 package lease

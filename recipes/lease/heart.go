@@ -12,13 +12,13 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// heartbeat sends the heartbeat of one session while that has leases.
+// heartbeat sends the heartbeats of one session for as long as the session has leases.
 type heartbeat struct {
 	c    session
 	stop context.CancelFunc
 	done chan struct{} // closed when run has returned
 
-	// Protected by hearts.mu:
+	// Protected by heartbeats.mu:
 	leases map[*Lease]bool
 	beat   chan struct{} // closed after the next acknowledged heartbeat
 }
@@ -43,7 +43,7 @@ func join(l *Lease) *heartbeat {
 	return h
 }
 
-// leave removes a lease. The last lease ends the heartbeat.
+// leave removes a lease. Removing the last lease stops the heartbeat.
 func (h *heartbeat) leave(l *Lease) {
 	hearts.mu.Lock()
 	delete(h.leases, l)
@@ -101,14 +101,15 @@ func (h *heartbeat) run(ctx context.Context) {
 			return
 		case timedOut: // the server is silent, or has lost the quorum
 			h.c.Cut()
-			limit = 2 * usual // or all servers are slow
+			limit = 2 * usual // allow more time, in case all servers are merely slow
 		case !ops.Unanswered(err):
 			endRefusedLeases(leases, err)
 		}
 	}
 }
 
-// connected waits for a server, so that a new connection gets the whole time for its first reply.
+// awaitConnected waits for a connection, so that reconnecting does not use up the reply timeout. It returns
+// false if ctx is done first.
 func (h *heartbeat) connected(ctx context.Context) bool {
 	for changed := h.c.Changed(); !h.c.Connected(); changed = h.c.Changed() {
 		select {
@@ -138,7 +139,8 @@ func (h *heartbeat) confirm(ctx context.Context, leases []*Lease) error {
 	return nil
 }
 
-// endRefusedLeases ends the leases on the znode that a heartbeat has failed at, or all if the error names none of them.
+// loseRejectedLeases handles a rejected heartbeat. It marks the leases on the znode in err as lost, or all
+// leases if err does not identify one of their znodes.
 func endRefusedLeases(leases []*Lease, err error) {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		named := slices.DeleteFunc(slices.Clone(leases), func(l *Lease) bool { return !slices.Contains(l.nodes, bad.Path) })

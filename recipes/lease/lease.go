@@ -17,15 +17,15 @@ import (
 // [ops.ErrSessionExpired].
 var (
 	// ErrDeleted means that another client has deleted the znode.
-	ErrDeleted = errors.New("somebody has deleted its znode") // scripts compare it
+	ErrDeleted = errors.New("somebody has deleted its znode") // scripts match this text
 	// ErrSilent means that no quorum has confirmed the session for so long that it may expire soon.
 	ErrSilent = errors.New("no quorum of the servers has confirmed the session for too long")
 )
 
-// DefaultGrace is the time that a command gets to end by itself when the lease is lost.
+// DefaultGrace is the default grace period: the time that a command has to shut down after its lease is lost.
 const DefaultGrace = leasetime.Grace
 
-// session is what a lease needs of an [ops.Conn]. Tests on simulated time have another.
+// session is the subset of [ops.Conn] that a lease uses. Tests with simulated time substitute a fake.
 type session interface {
 	SessionTimeout() time.Duration
 	Elapsed() time.Duration
@@ -40,13 +40,13 @@ type session interface {
 	Err() error
 }
 
-// Lease watches ephemeral znodes of a session. Several goroutines may use it.
+// Lease tracks how long a session's ephemeral znodes are guaranteed to exist. It is safe for concurrent use.
 type Lease struct {
 	c             session
 	heart         *heartbeat
 	nodes         []string
-	usableTimeout time.Duration // the part of the session timeout that may be used
-	grace         atomic.Int64  // the requested time between the loss of the lease and end, in nanoseconds
+	usableTimeout time.Duration // the session timeout minus a safety margin
+	grace         atomic.Int64  // the requested grace period, in nanoseconds
 
 	stop  context.CancelFunc
 	ended <-chan struct{} // closed by Stop, and after the loss
@@ -55,18 +55,18 @@ type Lease struct {
 
 	mu      sync.Mutex
 	err     error
-	certain bool // silent servers end the lease
-	stopped bool // a heartbeat that is under way must not end the lease
-	waiters int  // calls of Ready that are under way
+	certain bool // whether a lack of acknowledgments can cause the lease to be lost
+	stopped bool // Stop was called, so an in-flight heartbeat must not report a loss
+	waiters int  // number of Ready calls in progress
 	ready   bool // Ready has succeeded, so a command may be running
 }
 
-// Keep watches a znode of c's session, and optionally more, until Stop or the loss of the lease. Call
-// [Lease.Ready] before the work starts.
+// Keep starts a lease on one or more ephemeral znodes of c's session, and renews it until Stop is called or
+// the lease is lost. Call [Lease.Ready] before starting work.
 //
-// grace is the time between the loss of the lease and its end; 0 is DefaultGrace. It is shorter for a short
-// session timeout. The last tenth of the timeout, at least a second, is never used, because clocks differ and
-// processes need time to end.
+// grace is how long before its deadline the lease is reported as lost; 0 means DefaultGrace. It is reduced if
+// the session timeout is short. The last tenth of the session timeout, but at least a second, is reserved as
+// a safety margin, because clocks drift and processes take time to exit.
 func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease {
 	return keep(c, grace, append([]string{node}, more...))
 }
@@ -76,7 +76,7 @@ func keep(c session, grace time.Duration, nodes []string) *Lease {
 	l := &Lease{c: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
 	l.heart = join(l)
-	l.wg.Go(func() { // ends with Stop, or when the lease is lost
+	l.wg.Go(func() { // exits on Stop or when the lease is lost
 		defer l.heart.leave(l)
 		l.watchDeadline(ctx)
 	})
@@ -122,17 +122,18 @@ func (l *Lease) Err() error {
 	return l.err
 }
 
-// Deadline returns the time until which the znode certainly exists if the servers receive nothing
-// more from the session. It moves with every acknowledged write. Another client may delete the znode
-// earlier.
+// Deadline returns the time until which the session, and therefore the znode, is guaranteed not to expire
+// even if the servers receive nothing more. It advances with every acknowledged write. Another client may
+// still delete the znode earlier.
 func (l *Lease) Deadline() time.Time { return time.Now().Add(l.usableTimeout - l.c.Elapsed()) }
 
-// Ready waits until the lease has the margin of a steady holder, so that a command that starts now survives
-// what a running one does. On healthy servers that takes at most one write, however long the session was
-// idle. After an outage it takes up to a quarter of the session timeout, or half with observers.
+// Ready blocks until the lease has as much time left as it has in steady state, so that a command started now
+// can survive the same outages as one that is already running. On healthy servers this takes at most one
+// write, however long the session was idle. After an outage it takes up to a quarter of the session timeout,
+// or half if the ensemble has observers.
 //
-// The error is the cause of ctx or the reason of the loss. Silent servers do not end a lease during its first
-// Ready.
+// The error is the cause of ctx or the reason why the lease was lost. Unresponsive servers do not cause a
+// loss during the first call to Ready.
 func (l *Lease) Ready(ctx context.Context) error {
 	l.addWaiters(1)
 	defer l.addWaiters(-1)
@@ -167,12 +168,13 @@ func (l *Lease) tryReady() (done bool, err error) {
 	return steady || l.err != nil, l.err
 }
 
-// steady asks the session itself, since watchDeadline may not yet have seen its end.
+// steady reports whether the lease has its full steady-state margin. It queries the session directly, since
+// watchDeadline may not have noticed an expiry yet.
 func (l *Lease) steady() bool {
 	return l.c.Err() == nil && l.c.Steady() && l.c.Elapsed() < l.lossThreshold()
 }
 
-// Stop ends the lease. It leaves the znode and the session alone.
+// Stop stops renewing the lease. It neither deletes the znode nor closes the session.
 func (l *Lease) Stop() {
 	l.mu.Lock()
 	l.stopped = true
@@ -181,7 +183,7 @@ func (l *Lease) Stop() {
 	l.wg.Wait()
 }
 
-// lose ends the lease. The first reason stays.
+// lose marks the lease as lost. Only the first reason is kept.
 func (l *Lease) lose(why error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -192,22 +194,23 @@ func (l *Lease) lose(why error) {
 	}
 }
 
-// maxPoll is the limit for the time between two checks of the clock: a timer does not run while the
-// machine sleeps.
+// maxPoll is the longest interval between clock checks. Polling is needed because timers do not run while the
+// machine is suspended.
 const maxPoll = 250 * time.Millisecond
 
-// timeLeft returns how long silent servers do not end the lease. They do not end one that was never steady.
+// timeLeft returns the time until the lease is lost if the servers acknowledge nothing more. A lease that has
+// never reached steady state cannot be lost in this way.
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.certain = l.certain || (l.waiters == 0 && l.steady()) // a waiting Ready may not have seen it steady
+	l.certain = l.certain || (l.waiters == 0 && l.steady()) // while Ready is waiting, leave the arming to it
 	if !l.certain {
 		return maxPoll
 	}
 	return l.lossThreshold() - l.c.Elapsed()
 }
 
-// watchDeadline ends the lease when the session has ended, or may expire soon.
+// watchDeadline marks the lease as lost when the session has ended or may expire soon.
 func (l *Lease) watchDeadline(ctx context.Context) {
 	for {
 		left := l.timeLeft()

@@ -8,18 +8,19 @@ import (
 	"time"
 )
 
-// backlog has the waiting tasks of a view. It files each under what it waits for, so that the work of a round does
-// not grow with their number. The files may have tasks that no longer wait, until the next refile.
+// backlog holds the dispatcher's waiting tasks. It indexes them by what they are waiting for, so that the
+// cost of a scheduling round does not grow with their number. Removal is lazy: the indexes may contain stale
+// entries until the next reindex.
 type backlog struct {
 	byID map[string]*entry
 
-	runnable  map[taskClass]*taskHeap // in their order
-	paused    taskHeap                // by the end of the pause
-	blocked   map[string][]*entry     // by their first need
-	leftNeeds map[string]bool         // the keys of blocked that do not wait themselves, and so may have ended
+	runnable  map[taskClass]*taskHeap // each heap is in scheduling order
+	paused    taskHeap                // tasks in retry backoff, ordered by when it ends
+	blocked   map[string][]*entry     // keyed by the task's first dependency
+	leftNeeds map[string]bool         // keys of blocked that are not in the backlog, and so may have finished
 }
 
-// taskClass is the same for tasks to which the same workers are suited.
+// taskClass groups tasks that are eligible for the same set of workers.
 type taskClass struct {
 	tags, failedOn string
 	lastTry        bool
@@ -35,7 +36,7 @@ func newBacklog() *backlog {
 	return b
 }
 
-// refile files all tasks of byID anew.
+// reindex rebuilds the indexes from byID.
 func (b *backlog) refile() {
 	b.runnable = make(map[taskClass]*taskHeap)
 	b.paused = taskHeap{compare: func(x, y *entry) int { return x.ready.Compare(y.ready) }}
@@ -75,7 +76,7 @@ func (b *backlog) remove(id string) {
 	}
 }
 
-// endPauses makes the tasks runnable whose pause is over.
+// endPauses moves the tasks whose retry backoff has elapsed to the runnable heaps.
 func (b *backlog) endPauses() {
 	now := time.Now()
 	for b.paused.Len() > 0 && !now.Before(b.paused.first().ready) {
@@ -85,7 +86,7 @@ func (b *backlog) endPauses() {
 	}
 }
 
-// firstOfEachClass returns the first runnable task of each class, in their order.
+// firstOfEachClass returns the first runnable task of each class, in scheduling order.
 func (b *backlog) firstOfEachClass() (first []*entry) {
 	b.endPauses()
 	for _, class := range b.runnable {
@@ -100,8 +101,8 @@ func (b *backlog) firstOfEachClass() (first []*entry) {
 	return first
 }
 
-// removeRunnable removes and returns up to most runnable tasks, in their order, for which place finds a worker. After
-// a task without one, it skips the rest of that class.
+// removeRunnable offers runnable tasks to place in scheduling order, and removes and returns up to maxTasks
+// of those for which place finds a worker. Once a task cannot be placed, the rest of its class is skipped.
 func (b *backlog) removeRunnable(most int, place func(*entry) bool) (placed []*entry) {
 	classes := slices.Collect(maps.Values(b.runnable))
 	for len(placed) < most {

@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// cancelAttempts is how often Cancel looks for a task that moves between workers.
+// cancelAttempts limits how many times Cancel looks for a task that keeps moving between workers.
 const cancelAttempts = 50
 
-// Cancel marks tasks as dead that have not ended. A worker that runs one ends its command. Cancel goes on after a task
-// that it cannot cancel, as long as the servers answer, and joins the errors. That for a task that has ended or does
-// not exist is ops.ErrNoNode.
+// Cancel marks unfinished tasks as dead. A worker that is running one of them terminates its command. If a
+// task cannot be canceled, Cancel continues with the rest as long as the servers are reachable, and joins the
+// errors. The error for a finished or unknown task is ops.ErrNoNode.
 func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	p, _, err := openPool(ctx, c, path, false)
 	if err != nil {
@@ -35,8 +35,8 @@ func Cancel(ctx context.Context, c *ops.Conn, path string, ids []string) error {
 	return errors.Join(failures...)
 }
 
-// CancelAll is [Cancel] for the tasks that have not ended when it begins. It returns those that it has cancelled. One
-// that ends meanwhile is no error.
+// CancelAll cancels all tasks that are unfinished when it is called, and returns the IDs of those it
+// canceled. It is not an error if a task finishes in the meantime.
 func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []string, err error) {
 	p, _, err := openPool(ctx, c, path, false)
 	if err != nil {
@@ -50,7 +50,7 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	var failures []error
 	for _, ids := range stages {
 		errs, done := make([]error, len(ids)), make([]bool, len(ids))
-		outage := await.All(ctx, len(ids), func(_ context.Context, i int) error { // the other writes need their replies
+		outage := await.All(ctx, len(ids), func(_ context.Context, i int) error { // use the outer ctx, so that one failure does not abandon in-flight writes
 			err := p.cancel(ctx, ids[i])
 			if p.isOutage(ctx, err) {
 				return err
@@ -72,8 +72,8 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	return cancelled, errors.Join(failures...)
 }
 
-// tasksByStage returns the tasks that wait, those that workers have, and those that run. If they are cancelled in this
-// order, no worker starts another task in place of a cancelled one.
+// tasksByStage returns the IDs of the waiting, the assigned and the running tasks. Canceling them in this
+// order prevents a worker from starting another task in place of a canceled one.
 func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) {
 	if err := p.c.Sync(ctx, p.path); err != nil {
 		return stages, err
@@ -98,7 +98,7 @@ func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) 
 	return stages, err
 }
 
-// isOutage reports whether the next request would fail as one has with err.
+// isOutage reports whether err indicates that further requests would fail too.
 func (p pool) isOutage(ctx context.Context, err error) bool {
 	return err != nil && (ctx.Err() != nil || p.c.Err() != nil || ops.Transient(err) || errors.Is(err, ops.ErrNoServer))
 }

@@ -9,26 +9,26 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// The environment of a command that does a task, beside that of a command under a lock:
-// ZOOCTL_LOCK_NODE is [Job.Node], and ZOOCTL_FENCE is [Job.Fence].
+// Environment variables passed to a task's command. In addition, ZOOCTL_LOCK_NODE is set to [Job.Node] and
+// ZOOCTL_FENCE to [Job.Fence].
 const (
 	EnvTask = "ZOOCTL_TASK" // Job.Task
 	EnvTry  = job.EnvTry    // Job.Try
 	EnvSlot = job.EnvSlot   // Job.Slot
 )
 
-// Command returns a function for [WorkerOptions.Do] that runs a command for each task, with the
-// payload on its stdin. The end of its output is the result, and its last line on stderr the
-// reason of a failure. The command is ended when the task is cancelled or the lease is lost.
+// Command returns a function for [WorkerOptions.Do] that runs a command for each task, with the payload on
+// stdin. The tail of stdout becomes the task's output, and the last line of stderr becomes part of the
+// failure reason. The command is terminated if the task is canceled or the lease is lost.
 func Command(c runner.Command) func(context.Context, Job) Ending { return CommandWith(c, "") }
 
-// CommandWith is [Command] with the payload in place of placeholder in the arguments.
+// CommandWith is like [Command], but also replaces placeholder in the arguments with the payload.
 func CommandWith(c runner.Command, placeholder string) func(context.Context, Job) Ending {
 	return CommandWithStreams(c, placeholder, runner.Streams{})
 }
 
-// CommandWithStreams is [CommandWith] with options for stdin and stderr. They do not change the result. The prefix of a
-// task without a payload is its ID.
+// CommandWithStreams is like [CommandWith], with options for stdin and stderr. The options do not affect the
+// stored result. If a task has no payload, its ID is used as the line prefix.
 func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) func(context.Context, Job) Ending {
 	output := job.NewOutput(c, s)
 	return func(ctx context.Context, j Job) Ending {
@@ -57,9 +57,9 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 // tail keeps the last bytes that are written to it.
 type tail struct {
 	mu    sync.Mutex // a process that outlives the command may still write when the output is read
-	limit int        // for kept, in bytes
+	limit int        // maximum length of kept
 	kept  []byte
-	cut   int64 // bytes before those in kept
+	cut   int64 // number of bytes discarded
 }
 
 // Write implements io.Writer.
@@ -73,7 +73,7 @@ func (t *tail) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// bytes returns the last bytes, and the number of those before.
+// bytes returns the retained bytes and the number of bytes discarded before them.
 func (t *tail) bytes() ([]byte, int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -48,9 +48,9 @@ func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, 
 // errDeposed means that this dispatcher has lost the election.
 var errDeposed = errors.New("another worker has been elected")
 
-// dispatcher distributes tasks while it is elected. Its view of the pool may be out of date. Every
-// transaction deletes a task in its old place and checks the znode of the election. So a
-// transaction fails as a whole if the task has moved or another dispatcher was elected.
+// dispatcher assigns tasks to workers while it is the elected leader. Its view of the pool may be stale. This
+// is safe because every transaction deletes the task's old znode and checks the dispatcher's election znode,
+// so it fails if the task has moved or another dispatcher has been elected.
 type dispatcher struct {
 	*view
 
@@ -103,7 +103,8 @@ func (d *dispatcher) serve(ctx context.Context) error {
 	return nil
 }
 
-// maxConflicts is the number of conflicts without any progress after which the cause is no passing one.
+// maxConflicts is the number of consecutive conflicts after which the cause is no longer considered
+// transient.
 const maxConflicts = 10
 
 // isConflict reports whether a transaction has failed because another process has changed the pool.
@@ -144,7 +145,7 @@ func (d *dispatcher) round(ctx context.Context) error {
 	}
 }
 
-// batchOrders is how many tasks one transaction gives to workers.
+// assignBatchSize is the maximum number of tasks assigned in one transaction.
 const batchOrders = 100
 
 // commit applies operations if this dispatcher is still elected.
@@ -168,8 +169,8 @@ func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 	return d.commit(ctx, all)
 }
 
-// move returns the operations that move a task to the worker chosen for it, or to the waiting
-// tasks if there is none. They fail if a worker has started the task since it was read.
+// moveOps returns the operations that move a task to its chosen worker, or back to the waiting list if none
+// was chosen. They fail if a worker has started the task since it was read.
 func (d *dispatcher) move(e *entry) []wire.MultiOp {
 	to := entry{id: e.id}
 	if e.to != nil {
@@ -182,8 +183,8 @@ func (d *dispatcher) move(e *entry) []wire.MultiOp {
 	return append(from, txn.Create(d.node(&to), marshalJSON(e.order)))
 }
 
-// reassign gives the tasks of a dead worker to others, and deletes the parent of the tasks. The
-// tasks that the worker had started count as tried.
+// reassign moves a dead worker's tasks to other workers and deletes its given/WORKER znode. Each task that
+// the worker had started is charged a failed attempt.
 func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	list, err := d.read(ctx, newEntries(m.name, keys(m.has)))
 	if err != nil {
@@ -212,13 +213,13 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 	folder := d.subpath(given, m.name)
 	err = d.commit(ctx, append(all, txn.Delete(folder)))
 	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder) {
-		delete(d.members, m.name) // the worker itself has deleted the parent
+		delete(d.members, m.name) // ErrNoNode means that the worker deleted the znode itself
 		return nil
 	}
 	return err
 }
 
-// markDead marks a task as dead that waits or belongs to a dead worker.
+// markDead marks a task as dead. The task must be waiting or assigned to a dead worker.
 func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 	payload, _, err := d.c.Get(ctx, d.subpath(tasks, e.id))
 	if errors.Is(err, ops.ErrNoNode) {
@@ -233,7 +234,8 @@ func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 	return nil
 }
 
-// resolveDependencies finds the tasks whose needed tasks are done. It marks tasks as dead that need a dead task.
+// resolveDependencies unblocks the tasks whose dependencies are done, and marks those that depend on a dead
+// task as dead.
 func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 	doomed, err := d.dropFinishedNeeds(ctx)
 	if err != nil {
@@ -270,7 +272,7 @@ func (d *dispatcher) balance(ctx context.Context) error {
 	return nil
 }
 
-// wait waits until the pool changes or the pause of a task ends.
+// wait blocks until the pool changes or a backoff elapses.
 func (d *dispatcher) wait(ctx context.Context) {
 	pause := d.nextWakeup()
 	t := time.NewTimer(pause)

@@ -1,27 +1,31 @@
-// Package pool distributes tasks to workers on several machines.
+// Package pool distributes tasks to workers on several machines. [Submit] adds tasks, [Work] runs a worker,
+// and [Wait] collects the results.
 //
-// Clients submit tasks. Workers join with a number of slots. One of the workers is elected as the
-// dispatcher: it gives each task to the worker with the lowest load among those with the right tags.
-// The output and the exit code of a task are kept until a client removes them.
+// Each worker has a number of slots, which limits how many tasks it runs at once. One worker is elected as
+// the dispatcher. It assigns each task to the least loaded worker that has the required tags. A task's output
+// and exit code are kept until a client removes them with [Forget].
 //
-// What it promises: a submitted task exists exactly once, even if connections are lost during the
-// submission. At any time it is in one place: it waits, a worker has it, it is done, or it is
-// dead. It moves by one transaction that deletes it in the first place and creates it in the next.
-// So it has one result, even if workers are killed or another dispatcher is elected, and at most
-// one worker runs it, as far as a lease can guarantee. The tasks of a dead worker go to others as
-// soon as its session ends. A task that has failed too often, or whose workers have died with it,
-// becomes dead, together with the tasks that need it.
+// # Guarantees
 //
-// What it never does: guarantee that a task runs only once. If a worker dies in the middle of a task,
-// another worker starts it again. A target that receives writes of both can tell them apart by
-// [Job.Fence].
+// A submitted task exists exactly once, even if connections are lost during submission. It is always in
+// exactly one state: waiting, assigned to a worker, done, or dead (permanently failed). Each state change is
+// a single transaction that deletes one znode and creates another. A task therefore has only one result, even
+// if workers are killed or a new dispatcher is elected, and at most one worker runs it at a time, as far as a
+// lease can guarantee. A crashed worker's tasks are reassigned as soon as its session ends. A task that has
+// used up its attempts, through failures or worker crashes, becomes dead, and so do the tasks that depend on
+// it.
 //
-// Under the path of a pool there are
+// Execution is at-least-once: if a worker crashes in the middle of a task, another worker starts the task
+// again. A system that receives writes from both runs can distinguish them by the fencing token, [Job.Fence].
 //
-//	tasks/ID          the payload of each task that has not ended
-//	waiting/ID        an order: the task waits for a worker
-//	given/WORKER/ID   the same order: the worker has the task; its version is 1 once the task runs
-//	workers/WORKER    ephemeral: the slots and tags of a worker
-//	leader            the election of the dispatcher
-//	done/ID, dead/ID  the result of the task
+// # Znode layout
+//
+// A pool's path contains:
+//
+//	tasks/ID          the payload of each unfinished task
+//	waiting/ID        the descriptor (priority, tags, attempts) of an unassigned task
+//	given/WORKER/ID   the descriptor of an assigned task; its version is 1 once the task runs
+//	workers/WORKER    ephemeral: the worker's slots and tags
+//	leader            the dispatcher election
+//	done/ID, dead/ID  the task's result
 package pool

@@ -11,27 +11,29 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-// maxFailedOn limits order.FailedOn.
+// maxFailedOn is the maximum length of descriptor.FailedOn.
 const maxFailedOn = 8
 
-// recordFailure counts a failed try of a worker.
+// recordFailure records a failed attempt on the given worker.
 func (o *order) recordFailure(worker, why string) {
 	name := recipelayout.WorkerName(worker)
 	others := slices.DeleteFunc(slices.Clone(o.FailedOn), func(n string) bool { return n == name })
 	o.Failed, o.Why, o.FailedOn = o.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
 }
 
-// lastFailure ranks a worker for a task: -1 if the task has never failed on it, and else the later the higher.
+// failureRank returns -1 if the task has not failed on m. Otherwise, the more recent the failure, the higher
+// the rank.
 func (m *member) lastFailure(o order) int {
 	return slices.Index(o.FailedOn, recipelayout.WorkerName(m.name))
 }
 
-// suitedTo returns a test for the workers that may get a task, whether or not they have room now: those on
-// which it has not failed, or else longest ago. A task never waits for a failing worker, and does not spend its
-// last try on one, unless there are no others.
+// eligibleFor returns a predicate that reports whether a worker may be assigned the task, regardless of its
+// current load. Workers on which the task has not failed are preferred, followed by the one on which it
+// failed longest ago. A task never waits for a failing worker or spends its last attempt on one, unless there
+// are no others.
 func (v *view) suitedTo(o order) func(*member) bool {
 	const none = math.MaxInt
-	healthy, failing := none, none // the best ranks
+	healthy, failing := none, none // the lowest failureRank in each group
 	for _, m := range v.members {
 		switch {
 		case !m.takesTasks() || !m.hasTags(o):
@@ -54,7 +56,7 @@ func (v *view) suitedTo(o order) func(*member) bool {
 	}
 }
 
-// startRest lets a failing worker wait before its next task, longer each time.
+// startBackoff delays the next assignment to a failing worker, with exponential backoff.
 func (m *member) startRest() {
 	if !m.profile.Failing {
 		m.rests = 0
@@ -64,7 +66,7 @@ func (m *member) startRest() {
 	m.restsUntil = time.Now().Add(job.Rests.After(m.rests))
 }
 
-// fates returns what has become of tasks.
+// finalStates looks up the eventual result of each task, for [job.Health].
 func (w *worker) fates(ctx context.Context, ids []string) (map[string]job.Fate, error) {
 	states, err := w.states(ctx, ids)
 	fates := make(map[string]job.Fate, len(ids))

@@ -8,11 +8,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A task can be cancelled and submitted again under its name while its worker is stalled. A transaction cannot
-// compare a czxid, so whoever takes a task from a worker also raises the version of the worker's folder. The worker
-// names that version in its transactions, and compares the czxids of its tasks when it has changed.
+// This file prevents an ABA problem: while a worker is stalled, its task can be canceled and resubmitted
+// under the same ID. A transaction cannot compare a czxid, so any client that takes a task away from a worker
+// also increments the version of the worker's given/WORKER znode. The worker checks that version in its
+// transactions, and compares the czxids of its tasks whenever the version has changed.
 
-// withdrawOps returns the operations with which another process deletes the order of a task, if that has the version.
+// withdrawOps returns the operations with which a client other than the task's worker deletes the task's
+// descriptor, provided that it has the given version.
 func (p pool) withdrawOps(e *entry, version int32) []wire.MultiOp {
 	all := []wire.MultiOp{ops.DeleteOp(p.node(e), version)}
 	if e.worker != "" {
@@ -26,7 +28,8 @@ func (w *worker) stillOwnedOp(j *assignment) wire.MultiOp {
 	return ops.CheckOp(w.subpath(given, w.name), j.verifiedAt.Load())
 }
 
-// verify reports whether the worker still has the very task that it has read. If not, it ends the job.
+// verify reports whether the worker still owns the same incarnation of the task that it read. If not, it
+// drops and cancels the job.
 func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err error) {
 	folder, err := w.c.Stat(ctx, w.subpath(given, w.name))
 	if err != nil {
@@ -45,7 +48,7 @@ func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err err
 	return true, nil
 }
 
-// verifyAll verifies the jobs that were not verified at this version of the worker's folder.
+// verifyAll verifies every job that was last verified before the given version of given/WORKER.
 func (w *worker) verifyAll(ctx context.Context, version int32) error {
 	list := w.jobs.list()
 	return await.All(ctx, len(list), func(ctx context.Context, i int) (err error) {
@@ -56,7 +59,8 @@ func (w *worker) verifyAll(ctx context.Context, version int32) error {
 	})
 }
 
-// verifyTries returns those of the arguments of record that the worker still has.
+// verifyAttempts verifies last and next, and returns nil in place of either if the worker no longer owns its
+// task.
 func (w *worker) verifyTries(ctx context.Context, last *finishedTry, next *assignment) (*finishedTry, *assignment, error) {
 	if last != nil {
 		if owned, err := w.verify(ctx, last.job); err != nil {

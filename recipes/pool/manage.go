@@ -15,24 +15,24 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Drain tells workers to take no more tasks and to end when their running tasks have ended: those
-// named, as in [Status], or all. It returns when they have ended, and fails with recipes.ErrWaited
-// if that takes longer than wait, unless that is 0.
+// Drain asks workers to stop taking tasks and to exit once their running tasks have finished. names selects
+// workers by their names in [Status]; if it is empty, all workers are drained. Drain blocks until they have
+// exited. If wait is not 0, it fails with [recipes.ErrWaitTimeout] after that time.
 func Drain(ctx context.Context, c *ops.Conn, path string, names []string, wait time.Duration) error {
 	d := Drainer{Path: path, Workers: names}
 	return d.Drain(ctx, c, wait)
 }
 
-// Drainer is a [Drain] that can continue on another session.
+// Drainer is a [Drain] operation that can be resumed on a new session.
 type Drainer struct {
 	Path    string
-	Workers []string // none stands for all workers of the pool
+	Workers []string // if empty, all workers in the pool
 
-	chosen []string // their znodes
+	chosen []string // znode names of the workers selected by the first call
 }
 
-// Drain works as the function [Drain] does. A second call waits for the workers of the first, and
-// leaves newer ones alone.
+// Drain is like the function [Drain]. Later calls wait for the workers selected by the first call and ignore
+// newer ones.
 func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) error {
 	p, _, err := openPool(ctx, c, d.Path, false)
 	if err == nil && d.chosen == nil {
@@ -91,7 +91,7 @@ func (p pool) drain(ctx context.Context, name string) error {
 		}
 	}
 	if errors.Is(err, ops.ErrNoNode) {
-		return nil // the worker has ended
+		return nil // the worker has already exited
 	}
 	return err
 }

@@ -13,37 +13,38 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// order is the description of a task without its payload. It moves with the task.
+// descriptor holds a task's scheduling metadata, without the payload. It is stored as JSON in the znode that
+// moves between waiting/ID and given/WORKER/ID.
 type order struct {
 	Priority int      `json:"priority"`
 	Tags     []string `json:"tags,omitempty"`  // a worker must have all of them
 	After    []string `json:"after,omitempty"` // tasks that must be done first
-	Tries    int      `json:"tries"`           // how often it may fail
+	Tries    int      `json:"tries"`           // maximum number of attempts
 	Failed   int      `json:"failed,omitempty"`
-	Later    int      `json:"later,omitempty"`     // how often its command has postponed it
-	Why      string   `json:"why,omitempty"`       // the last failure
-	FailedOn []string `json:"failed_on,omitempty"` // the last workers on which it has failed, the latest last
+	Later    int      `json:"later,omitempty"`     // number of times the command postponed the task
+	Why      string   `json:"why,omitempty"`       // reason for the last failure
+	FailedOn []string `json:"failed_on,omitempty"` // workers on which the task recently failed, oldest first
 	Line     bool     `json:"line,omitempty"`      // the payload is a line of text
-	Since    int64    `json:"since,omitempty"`     // the transaction that submitted it; 0 until a worker has it
+	Since    int64    `json:"since,omitempty"`     // zxid of the submission; not stored until the first assignment
 }
 
-// entry is a task that has not ended, and its place.
+// entry is an unfinished task and its current location.
 type entry struct {
 	id     string
-	worker string // the worker that has it; "" while it waits
+	worker string // the assigned worker; "" while the task is waiting
 	order  order
-	stat   ops.Stat // of the order
+	stat   ops.Stat // stat of the descriptor znode
 
 	// For the dispatcher:
-	ready    time.Time // the end of the pause after a failure
-	to       *member   // the worker chosen for it
-	deadNeed string    // the dead task that it is about to die of
+	ready    time.Time // when the retry backoff ends
+	to       *member   // the worker that the task is about to be assigned to
+	deadNeed string    // the dead dependency that causes this task to be marked dead
 }
 
 // started reports whether a worker has started the task.
 func (e *entry) started() bool { return e.worker != "" && recipelayout.TaskStarted(e.stat.Version) }
 
-// node returns the path of a task's order.
+// node returns the path of a task's descriptor.
 func (p pool) node(e *entry) string {
 	if e.worker == "" {
 		return p.subpath(waiting, e.id)
@@ -51,12 +52,12 @@ func (p pool) node(e *entry) string {
 	return p.subpath(given, e.worker, e.id)
 }
 
-// runsBefore compares tasks by priority, and then by the time of their submission.
+// runsBefore defines the scheduling order: by priority, and then by submission time.
 func runsBefore(a, b *entry) int {
 	return cmp.Or(cmp.Compare(a.order.Priority, b.order.Priority), cmp.Compare(a.order.Since, b.order.Since), strings.Compare(a.id, b.id))
 }
 
-// read reads the orders of tasks. It leaves out tasks that have moved to another place.
+// read loads the descriptors of the given tasks. Tasks that have moved are omitted from the result.
 func (p pool) read(ctx context.Context, list []*entry) ([]*entry, error) {
 	nodes := make([]string, len(list))
 	for i, e := range list {
@@ -75,7 +76,7 @@ func (p pool) read(ctx context.Context, list []*entry) ([]*entry, error) {
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: err}
 		}
 		if json.Unmarshal(found[i].Data, &e.order) != nil || e.order.Tries == 0 {
-			continue // not an order of this package
+			continue // not a descriptor written by this package
 		}
 		if e.stat = found[i].Stat; e.order.Since == 0 {
 			e.order.Since = e.stat.Czxid
@@ -85,7 +86,7 @@ func (p pool) read(ctx context.Context, list []*entry) ([]*entry, error) {
 	return there, nil
 }
 
-// tasksOf returns the tasks that a worker has.
+// tasksOf returns the tasks assigned to a worker.
 func (p pool) tasksOf(ctx context.Context, worker string) ([]*entry, error) {
 	names, err := p.children(ctx, given, worker)
 	if err != nil {
@@ -103,7 +104,7 @@ func newEntries(worker string, names []string) []*entry {
 	return list
 }
 
-// assigned returns the tasks that workers have, without their orders.
+// assigned returns all assigned tasks, without loading their descriptors.
 func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	names, err := p.children(ctx, given)
 	if err != nil {
@@ -117,10 +118,10 @@ func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	return list, err
 }
 
-// unfinishedTasks returns all tasks that have not ended, in the order in which they are given to workers.
+// unfinishedTasks returns all unfinished tasks in scheduling order.
 func (p pool) unfinishedTasks(ctx context.Context) ([]*entry, error) {
-	// The workers' tasks first: a task that fails meanwhile moves to the waiting ones, so that it
-	// is found twice and not missed.
+	// List the assigned tasks first. A task that fails in the meantime moves to the waiting list, so it is
+	// found twice instead of being missed.
 	list, err := p.assigned(ctx)
 	if err != nil {
 		return nil, err
@@ -134,8 +135,8 @@ func (p pool) unfinishedTasks(ctx context.Context) ([]*entry, error) {
 	return slices.CompactFunc(list, func(a, b *entry) bool { return a.id == b.id }), err
 }
 
-// states returns the parent of each task: tasks, done or dead. Tasks that do not exist are left
-// out. A task moves from tasks to one of the others, so they are read in this order, and tasks
+// states maps each task ID to the parent znode that contains it: tasks, done or dead. Unknown IDs are
+// omitted. A task moves from tasks to done or dead, so the parents are read in that order. tasks is read
 // again at the end, because a dead task may have been revived.
 func (p pool) states(ctx context.Context, ids []string) (map[string]string, error) {
 	in := make(map[string]string, len(ids))

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// freeCapacity returns how many more tasks a worker gets. It gets one task to run and one more for each
-// slot, so that the next task is there when one ends. All others wait until a worker has room.
+// freeCapacity returns how many more tasks may be assigned to the worker. A healthy worker is assigned up to
+// two tasks per slot, plus one, so that the next task is already there when one finishes. A failing worker
+// gets one task at a time.
 func (m *member) freeCapacity() int {
 	switch {
 	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.restsUntil):
@@ -27,8 +28,8 @@ func (m *member) hasTags(o order) bool {
 	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
 }
 
-// choose chooses the worker for a task: among those that are suited and with room, the one with the
-// fewest tasks per slot. The view then counts the task as the worker's.
+// choose picks the eligible worker with spare capacity that has the fewest tasks per slot. The view then
+// counts the task as assigned to that worker.
 func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
 
 func (v *view) chooseBy(e *entry, room func(*member) int) {
@@ -52,8 +53,8 @@ func (m *member) less(o *member) bool {
 	return a < b || (a == b && m.name < o.name)
 }
 
-// plan chooses workers for the next tasks, up to most, as far as workers have room. The view forgets these tasks, and
-// reads them again if they cannot be assigned.
+// plan chooses workers for up to maxTasks waiting tasks, as capacity allows. It removes these tasks from the
+// backlog; they are reread if the assignment fails.
 func (v *view) plan(most int) []*entry {
 	room := 0
 	for _, m := range v.members {
@@ -67,8 +68,8 @@ func (v *view) plan(most int) []*entry {
 	})
 }
 
-// dropFinishedNeeds removes tasks that are done from the needs of others. It returns the tasks that need a
-// dead one.
+// dropFinishedDependencies removes completed tasks from the dependency lists of blocked tasks. It returns the
+// tasks that depend on a dead or missing task.
 func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err error) {
 	var blocked []*entry
 	var ended []string
@@ -102,7 +103,7 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err 
 		i := slices.IndexFunc(e.order.After, func(need string) bool { return unknown[need] && states[need] != tasks })
 		if i >= 0 {
 			need := e.order.After[i]
-			dying := *e // the view keeps e as it is, in case the need is revived first
+			dying := *e // leave e unchanged in the view, in case the dependency is revived first
 			dying.order.Why = needsDead(need)
 			if states[need] == dead {
 				dying.deadNeed = need
@@ -113,7 +114,7 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err 
 	return unrunnable, nil
 }
 
-// isOpen reports whether the view contains a task, waiting or with a worker.
+// isUnfinished reports whether the view lists a task as waiting or assigned.
 func (v *view) isOpen(id string) bool {
 	if v.backlog.byID[id] != nil {
 		return true
@@ -148,17 +149,17 @@ func (v *view) overloaded() []*member {
 	return full
 }
 
-// movable returns the tasks of a worker that others can start at once, with the worker chosen for
-// each.
+// movable returns the unstarted tasks of from that other workers could start immediately, and chooses a
+// worker for each.
 func (v *view) movable(from *member, had []*entry) []*entry {
-	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // the last one first
+	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // least urgent first
 	var moved []*entry
 	for _, e := range had {
 		if e.started() || len(from.has) <= from.profile.Slots {
 			continue
 		}
 		v.chooseBy(e, (*member).freeSlots)
-		if e.to != nil { // another worker: from has no free slot
+		if e.to != nil { // necessarily a different worker, since from has no free slot
 			delete(from.has, e.id)
 			moved = append(moved, e)
 		}

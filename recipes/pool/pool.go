@@ -24,14 +24,14 @@ const (
 	DefaultOutput = 16 << 10
 )
 
-// MaxOutput is the limit for the output that a pool keeps of a task, in bytes: one request records
-// the end of a task.
+// MaxOutput is the maximum number of output bytes that a pool can keep per task. A task's result must fit
+// into a single request.
 const MaxOutput = 256 << 10
 
 // Settings are the settings of a pool for all its tasks.
 type Settings struct {
-	Tries  int `json:"tries,omitempty"`  // how often a task is tried; 0 is DefaultTries
-	Output int `json:"output,omitempty"` // bytes that are kept of the output of a task; 0 is DefaultOutput
+	Tries  int `json:"tries,omitempty"`  // maximum number of attempts per task; 0 means DefaultTries
+	Output int `json:"output,omitempty"` // number of output bytes kept per task; 0 means DefaultOutput
 }
 
 func (s Settings) withDefaults() Settings {
@@ -64,7 +64,7 @@ const (
 	dead    = recipelayout.PoolDead
 )
 
-// subpath returns a path under that of the pool.
+// subpath joins names to the pool's path.
 func (p pool) subpath(names ...string) string {
 	if p.path == "/" {
 		return "/" + strings.Join(names, "/")
@@ -72,7 +72,7 @@ func (p pool) subpath(names ...string) string {
 	return p.path + "/" + strings.Join(names, "/")
 }
 
-// subpaths returns the paths of some children of a folder.
+// subpaths returns the paths of the named children of dir, which is relative to the pool's path.
 func (p pool) subpaths(folder string, names []string) []string {
 	paths := make([]string, len(names))
 	for i, name := range names {
@@ -81,8 +81,8 @@ func (p pool) subpaths(folder string, names []string) []string {
 	return paths
 }
 
-// Init creates a pool, or changes those settings of an existing one that are not 0 in s. If the
-// znode is something else, Init fails with [recipes.ErrBadData] and changes nothing.
+// Init creates a pool, or applies the non-zero fields of s to an existing one. If the znode is not a pool,
+// Init fails with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
 		return &ops.Error{Op: "pool", Path: path, Err: err}
@@ -105,7 +105,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 
 var errSameSettings = errors.New("the pool has these settings")
 
-// applyTo returns the edit that gives the pool at path the settings that are not 0.
+// applyTo returns an update function that merges the non-zero fields of s into a pool's stored settings.
 func (s Settings) applyTo(path string) func([]byte, ops.Stat) ([]byte, error) {
 	return func(data []byte, _ ops.Stat) ([]byte, error) {
 		old, err := parseSettings(path, data)
@@ -121,7 +121,7 @@ func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnkn
 
 // create creates the pool, unless its znode exists.
 func (p pool) create(ctx context.Context, s Settings) (created bool, err error) {
-	err = ops.Retry(ctx, isOutcomeUnknown, func() error { // the servers refuse a second one
+	err = ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
 		_, err := p.c.Create(ctx, p.path, marshalJSON(s.withDefaults()), ops.CreateOptions{Parents: true})
 		return err
 	})
@@ -149,14 +149,14 @@ func (p pool) createChildren(ctx context.Context) error {
 	for _, name := range recipelayout.Folders(recipelayout.Pool) {
 		all = append(all, txn.Create(p.subpath(name), nil))
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // the servers refuse a second one
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
 		_, err := p.c.Multi(ctx, all)
 		return err
 	})
 	if !errors.Is(err, ops.ErrNodeExists) {
 		return err
 	}
-	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // one transaction has created all of them
+	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // the children are created atomically, so checking one is enough
 	if err == nil && !ok {
 		err = errtext.New(recipes.ErrBadData, "%s is no pool: there is something else below it", p.path)
 	}
@@ -170,7 +170,8 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 	return p, s, err
 }
 
-// open takes one round trip if the pool exists.
+// open reads the pool's settings, and creates a missing pool if create is set. It takes one round trip if the
+// pool exists.
 func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	var complete bool
 	var folderRead sync.WaitGroup

@@ -11,13 +11,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A worker has more tasks than slots, so that it need not wait for the dispatcher. The tasks beyond its slots are
-// queued. Nobody knows which worker is free next, so a worker has no queued task while a more urgent one that it could
-// do waits or is queued elsewhere. It gets that one with its next free slot.
+// This file prevents priority inversion. A worker is assigned more tasks than it has slots, so that it need
+// not wait for the dispatcher; the surplus tasks are called queued. It is unknown which worker will be free
+// next. A worker therefore must not keep a queued task while a more urgent task that it could run is waiting
+// or queued elsewhere. It is assigned the urgent task when it next has a free slot.
 //
-// No event reports the start of a task. So this file reads orders, but only while priorities differ.
+// The dispatcher gets no watch event when a task starts, so it has to read the task descriptors. It does so
+// only while priorities differ.
 
-// bars has the most urgent priority among some tasks that each worker could do.
+// priorityCutoffs maps each worker to the most urgent priority among a set of tasks that it could run.
 type bars map[*member]int
 
 // outranks reports whether the worker could do a task that is more urgent than priority.
@@ -26,7 +28,8 @@ func (b bars) outranks(m *member, priority int) bool {
 	return ok && best < priority
 }
 
-// barsOf returns the bars of tasks that are in their order. A task is no bar for the worker that has it.
+// cutoffsFor computes the cutoffs for list, which must be in scheduling order. A task does not count for the
+// worker that it is assigned to.
 func (v *view) barsOf(list []*entry) bars {
 	b := make(bars)
 	open := slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.takesTasks() })
@@ -49,8 +52,8 @@ func (v *view) barsOf(list []*entry) bars {
 // hasQueue reports whether the worker has more tasks than slots.
 func (m *member) hasQueue() bool { return !m.gone && len(m.has) > m.profile.Slots }
 
-// mayBeQueued calls f for the tasks of the workers with a queue, except those that are known to have started. known is
-// nil if the view lacks the order.
+// forEachMaybeQueued calls f for each task of every worker that has more tasks than slots, skipping tasks
+// that are known to have started. known is nil if the task's descriptor is not cached.
 func (v *view) mayBeQueued(f func(m *member, id string, known *entry)) {
 	for _, m := range v.members {
 		if !m.hasQueue() {
@@ -64,7 +67,7 @@ func (v *view) mayBeQueued(f func(m *member, id string, known *entry)) {
 	}
 }
 
-// queued returns the queued tasks of all workers, in their order.
+// queued returns the queued tasks of all workers, in scheduling order.
 func (v *view) queued() (all []*entry) {
 	unstarted := make(map[*member][]*entry)
 	v.mayBeQueued(func(m *member, _ string, known *entry) {
@@ -81,7 +84,7 @@ func (v *view) queued() (all []*entry) {
 	return all
 }
 
-// queuedPriorities returns bounds for the priorities of the queued tasks. Without such tasks, first is above last.
+// queuedPriorities returns bounds on the priorities of the queued tasks. If there are none, first > last.
 func (v *view) queuedPriorities() (first, last int) {
 	first, last = math.MaxInt, math.MinInt
 	v.mayBeQueued(func(_ *member, _ string, known *entry) {
@@ -94,7 +97,9 @@ func (v *view) queuedPriorities() (first, last int) {
 	return first, last
 }
 
-// roomByPriority returns the room of the workers for each task of a plan. It must get the tasks in their order.
+// capacityByPriority returns a function that gives each worker's capacity for a task. The capacity is 0 if
+// the worker could run a more urgent task that is queued elsewhere. The function must be called for tasks in
+// scheduling order.
 func (v *view) roomByPriority() func(*entry) func(*member) int {
 	priority, _ := v.queuedPriorities()
 	var urgent bars
@@ -112,8 +117,9 @@ func (v *view) roomByPriority() func(*entry) func(*member) int {
 	}
 }
 
-// misplaced returns the queued tasks that must leave each worker: for a free slot, which it chooses, or else for the
-// waiting ones, because they would start before a more urgent task.
+// misplaced returns, for each worker, the queued tasks that should be moved away. A task moves to another
+// worker's free slot if there is one. Otherwise it returns to the waiting list if it would start before a
+// more urgent task.
 func (v *view) misplaced(waiting bars) map[*member][]*entry {
 	leaving := make(map[*member][]*entry)
 	leave := func(e *entry) {
@@ -129,7 +135,7 @@ func (v *view) misplaced(waiting bars) map[*member][]*entry {
 	for _, e := range v.queued() {
 		if e.to = nil; free > 0 {
 			v.chooseBy(e, func(m *member) int {
-				if waiting.outranks(m, e.order.Priority+1) { // one of the same priority needs no move
+				if waiting.outranks(m, e.order.Priority+1) { // leave the slot to a waiting task that is at least as urgent
 					return 0
 				}
 				return m.freeSlots()
@@ -151,7 +157,7 @@ func (v *view) misplaced(waiting bars) map[*member][]*entry {
 	return leaving
 }
 
-// readQueuedOrders finds out which tasks of the workers with a queue have started.
+// readQueuedDescriptors rereads the possibly queued tasks to learn which of them have started.
 func (v *view) readQueuedOrders(ctx context.Context) error {
 	var list []*entry
 	v.mayBeQueued(func(m *member, id string, _ *entry) {
@@ -165,7 +171,7 @@ func (v *view) readQueuedOrders(ctx context.Context) error {
 	return err
 }
 
-// remember keeps the order of a task that the worker has.
+// remember caches the descriptor of a task assigned to the worker.
 func (m *member) remember(e *entry) {
 	if m.orders == nil {
 		m.orders = make(map[string]*entry)
@@ -200,8 +206,8 @@ func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error)
 	return len(leaving) > 0, nil
 }
 
-// moveQueued moves tasks of a worker, unless that has started one of them. This is common with short tasks, so the
-// view then reads only the workers concerned again, and not the backlog.
+// moveQueued moves queued tasks away from a worker, unless the worker has already started one of them. That
+// race is common with short tasks, so it invalidates only the workers involved, and not the backlog.
 func (d *dispatcher) moveQueued(ctx context.Context, from *member, list []*entry) error {
 	var all []wire.MultiOp
 	for _, e := range list {

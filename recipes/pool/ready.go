@@ -19,18 +19,18 @@ type assignment struct {
 	Job
 
 	entry  *entry
-	cancel context.CancelFunc // while it runs
+	cancel context.CancelFunc // set once the task runs
 
-	submitted  int64        // the transaction that created its payload
-	verifiedAt atomic.Int32 // a version of the worker's folder at which the worker had this very task
+	submitted  int64        // czxid of the payload znode
+	verifiedAt atomic.Int32 // version of given/WORKER at which ownership was last verified
 }
 
-// jobs are the tasks of a worker: those that it may start, and the running ones.
+// jobs tracks a worker's assigned tasks, both pending and running.
 type jobs struct {
 	mu      sync.Mutex
 	changed *sync.Cond
 	ready   []*assignment          // tasks to start, the next one first
-	all     map[string]*assignment // by ID, with the running ones
+	all     map[string]*assignment // keyed by ID; includes running tasks
 	closed  bool                   // the worker starts no more tasks
 }
 
@@ -39,7 +39,7 @@ func (s *jobs) init() {
 	s.all = make(map[string]*assignment)
 }
 
-// close lets take return nil from now on.
+// close makes all current and future calls to next return nil.
 func (s *jobs) close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,7 +73,8 @@ func (s *jobs) add(j *assignment) {
 	s.changed.Signal()
 }
 
-// start notes how to end a task that starts. If the task was cancelled meanwhile, start ends it.
+// start registers the cancel function of a starting task. If the task has already been withdrawn, start calls
+// it immediately.
 func (s *jobs) start(j *assignment, cancel context.CancelFunc) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,7 +84,7 @@ func (s *jobs) start(j *assignment, cancel context.CancelFunc) {
 	}
 }
 
-// remove removes a task that has ended or that another worker has.
+// remove forgets a task that has finished or was reassigned.
 func (s *jobs) remove(j *assignment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -92,7 +93,7 @@ func (s *jobs) remove(j *assignment) {
 	}
 }
 
-// drop removes a task that the worker no longer has, and ends it if it runs.
+// drop forgets a task that the worker no longer owns, and cancels it if it is running.
 func (s *jobs) drop(j *assignment) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -111,9 +112,8 @@ func (s *jobs) list() []*assignment {
 	return slices.Collect(maps.Values(s.all))
 }
 
-// update compares the jobs with the current list of the worker's tasks, and returns the new ones.
-// Tasks that are no longer in the list were cancelled or given to other workers: update ends those
-// that run.
+// update reconciles the jobs with the current list of assigned task IDs and returns the new IDs. Tasks that
+// are no longer listed were canceled or reassigned, so update stops them if they are running.
 func (s *jobs) update(names []string) (fresh []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,9 +167,9 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// fetch reads tasks and adds them to the jobs. It leaves out tasks that do not exist or have
-// started: this worker has just ended those, and the list changes again if it gets them back.
-// version is that of the worker's folder before the read.
+// fetch reads the given tasks and adds them to the jobs. It skips tasks that are missing or marked as
+// started: this worker has just finished those, and the list will change again if they are assigned back to
+// it. version is the version of given/WORKER before the read.
 func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error {
 	if len(fresh) == 0 {
 		return nil
@@ -203,7 +203,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error
 	return unread
 }
 
-// refuse marks a task as dead whose payload was deleted. It returns any other reason why that cannot be read.
+// handleUnreadablePayload marks a task as dead if its payload was deleted. Any other read error is returned.
 func (w *worker) refuse(ctx context.Context, e *entry, unread error) error {
 	if !errors.Is(unread, ops.ErrNoNode) {
 		return &ops.Error{Op: "get", Path: w.subpath(tasks, e.id), Err: unread}

@@ -22,29 +22,29 @@ import (
 type Result struct {
 	Task    string        `json:"task" yaml:"task"`
 	State   string        `json:"state" yaml:"state"`                       // "done" or "dead"
-	Code    int           `json:"code" yaml:"code"`                         // the exit code of its last try
+	Code    int           `json:"code" yaml:"code"`                         // exit code of the last attempt
 	Why     string        `json:"why,omitempty" yaml:"why,omitempty"`       // why it is dead
-	Tries   int           `json:"tries" yaml:"tries"`                       // that have ended, with the last one
-	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // of the last try
+	Tries   int           `json:"tries" yaml:"tries"`                       // number of finished attempts, including the last
+	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // the worker that made the last attempt
 	Ended   time.Time     `json:"ended" yaml:"ended"`                       // server time
-	Took    time.Duration `json:"took" yaml:"took"`                         // by the last try; nanoseconds in JSON
-	Cut     int64         `json:"cut,omitempty" yaml:"cut,omitempty"`       // bytes of the output before Output
-	Output  []byte        `json:"-" yaml:"-"`                               // the end of its output
-	Payload []byte        `json:"-" yaml:"-"`                               // of a dead task, which can be revived
+	Took    time.Duration `json:"took" yaml:"took"`                         // duration of the last attempt; nanoseconds in JSON
+	Cut     int64         `json:"cut,omitempty" yaml:"cut,omitempty"`       // number of output bytes discarded before Output
+	Output  []byte        `json:"-" yaml:"-"`                               // the tail of the task's output
+	Payload []byte        `json:"-" yaml:"-"`                               // kept only for a dead task, so that it can be revived
 
 	order order
-	zxid  int64 // the transaction that ended the task
+	zxid  int64 // the transaction that stored the result
 }
 
 // resultHeader is the first line of a result's znode, as JSON. The payload, if the task is dead,
 // and the output follow.
 type resultHeader struct {
-	Order   order         `json:"order"` // with the reason and the number of failures
+	Order   order         `json:"order"` // includes the failure count and reason
 	Code    int           `json:"code,omitempty"`
 	Worker  string        `json:"worker,omitempty"`
 	Took    time.Duration `json:"took,omitempty"`
 	Cut     int64         `json:"cut,omitempty"`
-	Payload int           `json:"payload,omitempty"` // bytes
+	Payload int           `json:"payload,omitempty"` // payload length in bytes
 }
 
 func (e resultHeader) write(payload, output []byte) []byte {
@@ -94,7 +94,7 @@ func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 	return list, nil
 }
 
-// existingResults is results without those that are gone.
+// existingResults is like results, but omits missing results.
 func (p pool) existingResults(ctx context.Context, nodes []string) ([]Result, error) {
 	list, err := p.results(ctx, nodes)
 	return slices.DeleteFunc(list, func(r Result) bool { return r.State == "" }), err
@@ -126,8 +126,8 @@ func (p pool) endedResults(ctx context.Context, folders ...string) ([]Result, er
 	return list, err
 }
 
-// Forget deletes results. It skips those that another client has deleted first, and leaves a later result of the
-// same name alone. It continues after the loss of a connection, for as long as the session may live.
+// Forget deletes results. It skips results that are already gone, and leaves a newer result with the same
+// task ID alone. After a connection loss, it retries for up to the session timeout.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
 	p := newPool(c, path)
 	for batch := range slices.Chunk(list, 2*batchOrders) {

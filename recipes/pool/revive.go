@@ -11,9 +11,10 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Revive puts dead tasks back into the pool as if they were new: those named, or all. Tasks that
-// are dead only because they need these come back too. It returns the names of all revived tasks.
-// If a named task needs one that would stay dead, it revives none and fails with recipes.ErrBadData.
+// Revive resubmits the dead tasks with the given IDs, or all dead tasks if ids is empty, as if they were new.
+// Tasks that died only because they depend on these are revived too. It returns the IDs of all revived tasks.
+// If a requested task depends on a task that would stay dead, Revive revives nothing and fails with
+// recipes.ErrBadData.
 func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
 	p, _, err := openPool(ctx, c, path, false)
 	all := len(ids) == 0
@@ -54,8 +55,8 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 }
 
-// toRevive chooses among the dead tasks: the named ones and their dependents, unless they were
-// revived already. Needed tasks come first, since a task that needs a dead one would die again.
+// toRevive selects the requested dead tasks and their dependents, except those already revived. Dependencies
+// come first, since a task with a dead dependency would die again.
 func toRevive(results []Result, named, revived map[string]bool) ([]Result, error) {
 	stillDead := make(map[string]*Result, len(results))
 	list := make([]Task, len(results))
@@ -87,11 +88,12 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 	return chosen, nil
 }
 
-// noPayload is the reason of a task that must not be revived, since it would run with an empty payload.
+// noPayload is the failure reason of a task whose payload was deleted. Such a task must not be revived, since
+// it would run with an empty payload.
 const noPayload = "its payload was deleted"
 
-// needsDead is the reason of a task that needs a dead one. Revive recognizes stored results by this
-// text, so it must not change.
+// deadDependencyReason returns the failure reason of a task with a dead dependency. Revive matches this text
+// in stored results, so it must not change.
 func needsDead(need string) string { return "it needs " + need + ", which is dead" }
 
 func (p pool) revive(ctx context.Context, r Result) error {

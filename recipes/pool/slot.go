@@ -17,9 +17,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// finishedTry is a try that has ended and is not recorded yet.
+// finishedAttempt is an attempt whose result has not been stored yet.
 type finishedTry struct {
-	node string // the order of the task, which the operations delete
+	node string // path of the task's descriptor, which ops deletes
 	job  *assignment
 	ops  []wire.MultiOp
 }
@@ -43,12 +43,11 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// record records the end of the last task and the start of the next one in one transaction; either
-// may be nil. It reports whether the next task may start: if not, it was cancelled or another
-// worker has it.
+// record stores the result of the last task and marks the next one as started, in one transaction. Either may
+// be nil. It reports whether the next task may start; if not, it was canceled or reassigned.
 //
-// The transaction deletes the order of the last task, and changes that of the next one, which must
-// never have been changed before. So it cannot be applied twice.
+// The transaction cannot be applied twice, because it deletes the last task's descriptor and requires version
+// 0 of the next one's.
 func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment) (started bool, err error) {
 	for last != nil || next != nil {
 		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
@@ -73,7 +72,8 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 			if applied, err := w.applied(ctx, last, next); applied || err != nil {
 				return next != nil, err
 			}
-			// It may have been applied all the same, and the worker have got another order of that name.
+			// The transaction may have been applied anyway, and a task with the same ID assigned to this
+			// worker since.
 			for verified := false; !verified; verified = err == nil {
 				if last, next, err = w.verifyTries(ctx, last, next); err != nil && !ops.Transient(err) {
 					return false, err
@@ -101,8 +101,7 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 	return false, nil
 }
 
-// applied reports whether a transaction of record was applied whose answer was lost. The server
-// first applies all earlier writes.
+// applied syncs, and reports whether a transaction of record whose reply was lost has been applied.
 func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignment) (bool, error) {
 	for {
 		err := w.c.Sync(ctx, w.path)
@@ -125,14 +124,14 @@ func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignmen
 	}
 }
 
-// doLeased is do under a lease of its own, so that a worker without tasks sends no heartbeat. The
-// loss of the lease stops the worker.
+// runLeased calls runTask under a per-task lease, so that an idle worker sends no heartbeats. Losing the
+// lease stops the worker.
 func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedTry {
 	held := lease.Keep(w.c.Conn, w.subpath(workers, w.name), w.Grace)
 	j.Lease = held
 	over := make(chan struct{})
 	var watch sync.WaitGroup
-	watch.Go(func() { // ends with the task
+	watch.Go(func() { // exits when the task finishes
 		select {
 		case <-held.Lost():
 		case <-over:
@@ -151,15 +150,15 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 	return last
 }
 
-// runTask runs a task and returns its end for record; nil if the task was cancelled or given to another
-// worker.
+// runTask runs a task and returns the result to pass to record, or nil if the task was canceled or
+// reassigned.
 func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.jobs.start(j, cancel)
 	began := time.Now()
 	e := w.callDo(ctx, j.Job)
-	w.jobs.remove(j) // before its end is recorded, because the worker may get it again at once
+	w.jobs.remove(j) // before storing the result, because the task may be assigned back immediately
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
@@ -211,8 +210,8 @@ func (w *worker) callDo(ctx context.Context, j Job) Ending {
 	return e
 }
 
-// markDeadOps returns the operations that mark a task as dead, without the one that deletes its order.
-// The result contains all that Revive needs.
+// markDeadOps returns the operations that mark a task as dead, except for the deletion of its descriptor. The
+// stored result contains everything that Revive needs.
 func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
 	end.Order, end.Worker = e.order, e.worker
 	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.write(payload, output))}

@@ -18,12 +18,12 @@ import (
 type Status struct {
 	Leader  string         `json:"leader,omitempty" yaml:"leader,omitempty"` // the worker that is the dispatcher
 	Waiting int            `json:"waiting" yaml:"waiting"`                   // tasks without a worker
-	Ready   int            `json:"ready" yaml:"ready"`                       // tasks that a worker has and has not started
+	Ready   int            `json:"ready" yaml:"ready"`                       // tasks that are assigned but not started
 	Running int            `json:"running" yaml:"running"`
 	Done    int            `json:"done" yaml:"done"`
 	Dead    int            `json:"dead" yaml:"dead"`
 	Workers []WorkerStatus `json:"workers" yaml:"workers"`
-	Ends    int64          `json:"-" yaml:"-"` // grows by one with every task that ends
+	Ends    int64          `json:"-" yaml:"-"` // a counter that increases whenever a task finishes
 }
 
 // WorkerStatus is the state of a worker.
@@ -33,14 +33,14 @@ type WorkerStatus struct {
 	Pid     int       `json:"pid" yaml:"pid"`
 	Slots   int       `json:"slots" yaml:"slots"`
 	Tags    []string  `json:"tags,omitempty" yaml:"tags,omitempty"`
-	Drain   bool      `json:"drain,omitempty" yaml:"drain,omitempty"`     // it takes no more tasks
-	Failing bool      `json:"failing,omitempty" yaml:"failing,omitempty"` // its failures succeed elsewhere, so it backs off
+	Drain   bool      `json:"drain,omitempty" yaml:"drain,omitempty"`     // the worker takes no more tasks
+	Failing bool      `json:"failing,omitempty" yaml:"failing,omitempty"` // the worker is backing off, because tasks that failed on it succeeded elsewhere
 	Running int       `json:"running" yaml:"running"`
-	Ready   int       `json:"ready" yaml:"ready"` // tasks that it has and has not started
+	Ready   int       `json:"ready" yaml:"ready"` // tasks that are assigned but not started
 	Since   time.Time `json:"since" yaml:"since"`
 }
 
-// Look returns the state of a pool.
+// Look returns the current status of the pool at path.
 func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	p, _, err := openPool(ctx, c, path, false)
 	if err != nil {
@@ -85,7 +85,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 	for i, f := range found {
 		var me profile
 		if f.Err != nil || json.Unmarshal(f.Data, &me) != nil {
-			continue // the worker has just ended
+			continue // the worker has just exited
 		}
 		s.Workers = append(s.Workers, WorkerStatus{
 			Name: recipelayout.WorkerName(names[i]), Host: me.Host, Pid: me.Pid, Slots: me.Slots, Tags: me.Tags, Drain: me.Drain, Failing: me.Failing,
@@ -109,10 +109,10 @@ func (p pool) dispatcherName(ctx context.Context) (string, error) {
 	return recipelayout.WorkerName(string(data)), err
 }
 
-// States returns the states of a task, in their order.
+// States returns the names of all task states, in lifecycle order.
 func States() []string { return []string{"waiting", "ready", "running", "done", "dead"} }
 
-// Line is a task in a list.
+// Line summarizes one task in the result of [List].
 type Line struct {
 	Task     string    `json:"task" yaml:"task"`
 	State    string    `json:"state" yaml:"state"`
@@ -120,13 +120,13 @@ type Line struct {
 	Priority int       `json:"priority" yaml:"priority"`
 	Tags     []string  `json:"tags,omitempty" yaml:"tags,omitempty"`
 	After    []string  `json:"after,omitempty" yaml:"after,omitempty"` // tasks that must be done first
-	Failed   int       `json:"failed" yaml:"failed"`                   // failed tries
-	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // the last failure
+	Failed   int       `json:"failed" yaml:"failed"`                   // number of failed attempts
+	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
 	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the state changed
 }
 
-// List returns the tasks in some of the [States]: those that have not ended in the order in which
-// they are given to workers, and then the others.
+// List returns the tasks that are in any of the given [States]. Unfinished tasks come first, in scheduling
+// order, followed by the finished ones.
 func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Line, error) {
 	for _, s := range states {
 		if !slices.Contains(States(), s) {
@@ -167,7 +167,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 	return slices.DeleteFunc(lines, func(l Line) bool { return !slices.Contains(states, l.State) }), nil
 }
 
-// withOrder adds the fields of a task's order.
+// withDescriptor returns l with the fields from a task's descriptor filled in.
 func (l Line) withOrder(o *order) Line {
 	l.Priority = o.Priority
 	l.Tags = o.Tags

@@ -10,13 +10,13 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// SubmitMissing is [Submit] for the tasks whose IDs are not in the pool, as open, done or dead tasks. So a
-// submission can be repeated. Every task needs an ID.
+// SubmitMissing is an idempotent form of [Submit]. It skips tasks whose IDs are already in the pool, whether
+// unfinished, done or dead. Every task must have an ID.
 func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
 	return new(Submitter).SubmitMissing(ctx, c, path, list)
 }
 
-// SubmitMissing is [SubmitMissing] with warnings.
+// SubmitMissing is like the function [SubmitMissing], but reports warnings to s.OnMessage.
 func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
 	for _, t := range list {
 		if t.ID == "" {

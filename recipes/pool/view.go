@@ -24,34 +24,34 @@ type view struct {
 	done    <-chan struct{} // closed when the dispatcher ends
 	watches sync.WaitGroup
 
-	workerList source             // of present
+	workerList source             // cache state of present
 	present    []string           // the names of the running workers
 	members    map[string]*member // by name: the running workers, and dead ones that still have tasks
 
-	queue   source // the list of waiting tasks
+	queue   source // cache state of the list of waiting tasks
 	backlog *backlog
 
-	everWaiting uint32 // how many tasks had ever been in the list when it was read
+	everWaiting uint32 // number of children ever created in the waiting list, as of the last read
 }
 
-// source is data that is read again when it has changed.
+// source tracks whether a cached znode or child list has to be reread.
 type source struct {
 	stale atomic.Bool
-	due   time.Time // it is not read again before
-	stat  ops.Stat  // of a list, when it was read
+	due   time.Time // earliest time of the next read
+	stat  ops.Stat  // for a child list, the parent's stat at the last read
 }
 
 func (s *source) mustRead() bool { return s.stale.Load() && !time.Now().Before(s.due) }
 
-// member is a worker in a view.
+// member is the dispatcher's record of a worker.
 type member struct {
 	name    string
 	gone    bool // its session has ended
 	profile profile
 	has     map[string]bool   // the IDs of its tasks
-	orders  map[string]*entry // of those, as far as the view has given or read them
+	orders  map[string]*entry // cached descriptors of the tasks that the dispatcher has assigned or read
 
-	rests      int // how many tasks it has got while it is failing
+	rests      int // number of tasks assigned since the worker started failing
 	restsUntil time.Time
 
 	profileSource, tasksSource source
@@ -61,9 +61,9 @@ func newView(p pool) *view {
 	return &view{pool: p, wake: make(chan struct{}, 1), members: make(map[string]*member), backlog: newBacklog()}
 }
 
-// start adds all workers that have tasks: the tasks of dead ones must be given to others. The list
-// of running workers is read afterwards, because a worker creates its znode together with the
-// parent of its tasks.
+// start adds every worker that has a given/WORKER znode, including dead workers, whose tasks must be
+// reassigned. The list of live workers is read afterwards. A worker creates both of its znodes atomically, so
+// this order never mistakes a new worker for a dead one.
 func (v *view) start(ctx context.Context) error {
 	if err := v.c.Sync(ctx, v.path); err != nil {
 		return err
@@ -141,7 +141,7 @@ func runConcurrently(ctx context.Context, calls []func(context.Context) error) e
 	return cmp.Or(errs...)
 }
 
-// updateMembers adds new workers, and marks those that have ended.
+// updateMembers adds new workers and marks those that have exited.
 func (v *view) updateMembers() {
 	running := set(v.present)
 	for name := range running {
@@ -190,7 +190,8 @@ func (v *view) findMissedEvents(ctx context.Context) {
 	}
 }
 
-// markAtEvent marks s as stale when an event comes. A znode that does not exist has no event.
+// markAtEvent marks s as stale when the watch fires. err is the result of the read that set the watch; a
+// missing znode has no watch.
 func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
@@ -199,7 +200,7 @@ func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error 
 		s.stale.Store(true)
 		return err
 	}
-	v.watches.Go(func() { // ends with the dispatcher
+	v.watches.Go(func() { // exits when the dispatcher stops, at the latest
 		select {
 		case <-events:
 		case <-v.done:
@@ -218,7 +219,7 @@ func (v *view) readProfile(ctx context.Context, m *member) error {
 	m.profileSource.stale.Store(false)
 	data, _, events, err := v.c.GetW(ctx, v.subpath(workers, m.name))
 	if err == nil {
-		m.profile = profile{} // the JSON leaves out what is false
+		m.profile = profile{} // reset first, because false fields are omitted from the JSON
 		if json.Unmarshal(data, &m.profile) != nil {
 			m.profile = profile{} // without slots it gets no tasks
 		}
@@ -233,8 +234,8 @@ const (
 	longListPause = 9
 )
 
-// hasHiddenChanges reports whether more tasks have come to wait since the last list than the names show, so that a
-// known name may be that of another task.
+// hasHiddenChanges reports whether more znodes were created in the waiting list since the last read than
+// there are new names. If so, a known ID may now refer to a different task.
 func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 	visible := uint32(0)
 	for id := range listed {
@@ -247,7 +248,7 @@ func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 	return v.everWaiting-before > visible
 }
 
-// forgetReplaced removes the waiting tasks whose znode is no longer the one that was read.
+// forgetReplaced drops the waiting tasks whose znode was deleted or recreated since it was read.
 func (v *view) forgetReplaced(ctx context.Context) error {
 	ids := slices.Collect(maps.Keys(v.backlog.byID))
 	found, err := v.c.ReadAll(ctx, v.subpaths(waiting, ids), ops.Want{Stat: true})
@@ -306,13 +307,13 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 	return nil
 }
 
-// retryPauses are the pauses after a task has failed or was postponed.
+// retryBackoff is the delay before retrying a failed or postponed task.
 var retryPauses = job.Pauses{First: 200 * time.Millisecond, Longest: time.Minute}
 
 // longestSleep is the time after which an idle dispatcher looks for changes that no event has reported.
 const longestSleep = time.Minute
 
-// nextWakeup returns the time until a pause ends or a list must be read again.
+// nextWakeup returns the time until a backoff elapses or a list must be reread.
 func (v *view) nextWakeup() time.Duration {
 	wait := longestSleep
 	if v.queue.stale.Load() {

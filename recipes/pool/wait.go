@@ -14,9 +14,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Wait waits until tasks have ended, those named or all of the pool, and returns their results. It
-// fails with ops.ErrNoNode if a task does not exist, and with recipes.ErrWaitTimeout if they have not
-// ended after limit, unless that is 0.
+// Wait blocks until the tasks with the given IDs have finished, and returns their results. If ids is empty,
+// it waits for all tasks in the pool. It fails with ops.ErrNoNode if a task does not exist. If limit is not
+// 0, it fails with recipes.ErrWaitTimeout after that time.
 func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit time.Duration) ([]Result, error) {
 	w := Waiter{Path: path, Tasks: ids}
 	return w.Wait(ctx, c, limit)
@@ -25,15 +25,16 @@ func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit tim
 // Waiter is [Wait] with options.
 type Waiter struct {
 	Path  string
-	Tasks []string // none stands for all tasks of the pool
-	// Halt ends the wait as soon as one of the tasks is dead, with the results so far.
+	Tasks []string // if empty, all tasks in the pool
+	// Halt makes Wait return the results so far as soon as one of the tasks is dead.
 	Halt bool
-	// OnResult, if set, gets each result once, when the task has ended. Its error ends the wait.
+	// OnResult, if set, is called once for each result as its task finishes. If it returns an error, Wait
+	// returns that error.
 	OnResult func(Result) error
 
-	reported map[string]int64 // the zxid of each result that OnResult got, by path
+	reported map[string]int64 // the zxid of each result passed to OnResult, by path
 
-	unseen  map[string]bool // without Tasks: those that were open, and whose results OnResult has not got
+	unseen  map[string]bool // if Tasks is empty: tasks seen unfinished whose results have not been reported
 	removed uint32          // how many dead tasks had been forgotten or revived when the wait began
 }
 
@@ -80,8 +81,8 @@ func (p pool) removedDeadTasks(ctx context.Context) (uint32, error) {
 	return createdChildren(stat) - uint32(stat.NumChildren), err
 }
 
-// checkComplete fails if another client has forgotten a result that the waiter has not seen, and that may have
-// been that of a dead task.
+// checkComplete fails if another client deleted a result before the waiter saw it, and that task may have
+// been dead.
 func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error {
 	for _, r := range list {
 		delete(w.unseen, r.Task)
@@ -95,7 +96,7 @@ func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error
 	return errtext.New(ops.ErrNoNode, "task %s has ended and may be dead, but another client has forgotten its result", keys(w.unseen)[0])
 }
 
-// await returns when all the tasks have ended, or with halted when Halt ends the wait.
+// await blocks until all the tasks have finished. It returns halted=true if it stopped early because of Halt.
 func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 	var pause time.Duration
 	err = reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
@@ -130,8 +131,8 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 	return halted, err
 }
 
-// earlyResults returns the paths of the results that matter while other tasks are open. closed
-// lists the named tasks that are not open.
+// earlyResults returns the paths of the results that Halt or OnResult needs while other tasks are still
+// unfinished. closed lists the IDs in w.Tasks that have finished.
 func (w *Waiter) earlyResults(ctx context.Context, p pool, closed []string) ([]string, error) {
 	switch {
 	case w.OnResult == nil && !w.Halt:
@@ -144,7 +145,7 @@ func (w *Waiter) earlyResults(ctx context.Context, p pool, closed []string) ([]s
 	return p.resultPaths(ctx, done, dead)
 }
 
-// resultPathsOf returns the paths of the results of tasks. It leaves out tasks that are open.
+// resultPathsOf returns the result paths of the given tasks, omitting unfinished tasks.
 func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error) {
 	states, err := p.states(ctx, ids)
 	if err != nil {
@@ -174,7 +175,7 @@ func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 	return p.existingResults(ctx, nodes)
 }
 
-// reportNew reads and reports the results at nodes that OnResult has not got yet.
+// reportNew reads the results at nodes and passes the new ones to OnResult.
 func (w *Waiter) reportNew(ctx context.Context, p pool, nodes []string) error {
 	// A revived task can die again, which is a new result at the same path.
 	existing := set(nodes)

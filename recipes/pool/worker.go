@@ -28,19 +28,19 @@ import (
 
 // WorkerOptions are the options of Work.
 type WorkerOptions struct {
-	Name       string        // for users; "" is the host and the process id
-	Slots      int           // how many tasks it runs at the same time; 0 is 1
-	Tags       []string      // tasks can require them
-	NeverLead  bool          // it takes no part in the election of the dispatcher; a pool needs one worker that does
+	Name       string        // display name; defaults to "host:pid"
+	Slots      int           // number of tasks to run concurrently; 0 means 1
+	Tags       []string      // capabilities that tasks can require
+	NeverLead  bool          // never become the dispatcher; a pool needs at least one worker that can
 	Grace      time.Duration // see lease.Keep
-	Limit      time.Duration // for the time of a task, after which the context of Do ends; 0 is none
+	Limit      time.Duration // per-task timeout, after which Do's context is canceled; 0 means none
 	UntilEmpty bool          // return when all tasks of the pool have ended
 
-	// Do runs a task. It is called from Slots goroutines. ctx ends when the task is cancelled or
-	// the worker must stop at once. Work then waits for Do and ignores its result.
+	// Do runs a task. It is called from Slots goroutines. ctx is canceled when the task is canceled or the
+	// worker must stop immediately. Work then waits for Do and ignores its result.
 	Do func(ctx context.Context, j Job) Ending
-	// Drain, if set, is closed to let the worker take no more tasks and return when the running
-	// ones have ended.
+	// Closing Drain makes the worker stop taking tasks and return once the running ones have finished. It may
+	// be nil.
 	Drain <-chan struct{}
 
 	// OnMessage, if set, gets messages for the user.
@@ -57,24 +57,24 @@ type Job struct {
 	Task    string // its ID
 	Payload []byte
 	Line    bool         // the payload is a line of text: see [Task.Line]
-	Try     int          // 1 for the first run; all earlier runs count, also postponed ones
-	Node    string       // the task's order, which exists while this worker has the task
-	Fence   int64        // the fencing number: greater than that of every earlier run
-	Slot    int          // 1 to WorkerOptions.Slots; no other running task of the worker has it
+	Try     int          // attempt number, starting at 1; postponed runs count too
+	Node    string       // path of a znode that exists while the task is assigned to this worker
+	Fence   int64        // the fencing token, which increases with every run
+	Slot    int          // from 1 to WorkerOptions.Slots; unique among the worker's running tasks
 	Output  int          // the limit for Ending.Output, in bytes
-	Lease   *lease.Lease // of the worker's session: the task must not run without it
+	Lease   *lease.Lease // the lease on the worker's session; the task must stop if it is lost
 }
 
-// Ending is the end of a run. The exit code decides about the task: 0 is done, 75 runs it again
-// later, 65 makes it dead, and any other code is a failure, after which it is tried again until
-// its tries are used up.
+// Ending is the result of one attempt at a task. Code determines what happens next: 0 marks the task as done,
+// 75 postpones it, and 65 marks it as dead. Any other code is a failure, and the task is retried until it
+// reaches its attempt limit.
 type Ending struct {
 	Code   int
 	Why    string // the reason of a failure, in a few words
-	Output []byte // the end of the output, at most Job.Output bytes
-	Cut    int64  // bytes of the output before Output
-	// Err, if set, says that this worker cannot do tasks. The task goes to others and loses no try, and Work
-	// returns Err when the running tasks have ended.
+	Output []byte // the tail of the output, at most Job.Output bytes
+	Cut    int64  // number of output bytes discarded before Output
+	// Err, if set, means that this worker is unable to run tasks. The task is returned to the pool without
+	// counting the attempt, and Work returns Err once the running tasks have finished.
 	Err error
 }
 
@@ -85,7 +85,7 @@ type profile struct {
 	Slots   int      `json:"slots"`
 	Tags    []string `json:"tags,omitempty"`
 	Drain   bool     `json:"drain,omitempty"`   // it takes no more tasks
-	Failing bool     `json:"failing,omitempty"` // its failures succeed elsewhere, so it gets few tasks
+	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
 }
 
 // worker is one worker on one session.
@@ -94,13 +94,13 @@ type worker struct {
 	WorkerOptions
 
 	set   Settings
-	name  string // of its znode, and of its folder
+	name  string // the worker's znode name under workers/ and given/
 	me    profile
 	jobs  jobs
 	slots job.Slots
 
 	health *job.Health
-	retire context.CancelCauseFunc // drains the worker; the cause is the result of Work, and nil is none
+	retire context.CancelCauseFunc // drains the worker; Work then returns the cause, which may be nil
 }
 
 // Work runs tasks of a pool until the worker is drained or ctx ends, and then returns nil. It
@@ -129,7 +129,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	defer retire(nil)
 	w.retire = retire
 	var helpers, slots sync.WaitGroup
-	helpers.Go(func() { // all end with work
+	helpers.Go(func() { // all helpers exit when work is canceled
 		if err := job.WatchIdle(work, c); err != nil {
 			stop(sessionLost(err))
 		}
@@ -180,7 +180,7 @@ func (w *worker) notify(format string, args ...any) {
 func (w *worker) join(ctx context.Context) (err error) {
 	_, w.set, err = openPool(ctx, w.c.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
-		if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // the path may be a typing error
+		if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}
@@ -241,7 +241,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 // it after the session has ended.
 func (w *worker) leave(ctx context.Context) {
 	if !w.c.Connected() {
-		_ = w.c.Close() // it expires
+		_ = w.c.Close() // the session expires even if this fails
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, w.c.SessionTimeout())
@@ -249,8 +249,8 @@ func (w *worker) leave(ctx context.Context) {
 	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.subpath(given, w.name)), txn.Delete(w.subpath(workers, w.name)))
 }
 
-// giveBack moves some of this worker's tasks to the waiting ones, in one transaction with more. It
-// tries again until that is done, the dispatcher has done it, or ctx ends.
+// giveBack returns the tasks selected by filter to the waiting list, in one transaction with the operations in more. It
+// retries until it succeeds, the dispatcher has reassigned the tasks, or ctx is done.
 func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...wire.MultiOp) {
 	var pause await.Backoff
 	for ctx.Err() == nil && w.c.Err() == nil {
@@ -292,7 +292,7 @@ func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 		var current profile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
 			w.jobs.close()
-			w.giveBack(ctx, func(e *entry) bool { return !e.started() }) // running tasks may take long
+			w.giveBack(ctx, func(e *entry) bool { return !e.started() }) // do this now, because the running tasks may take long
 			return
 		}
 		select {
@@ -321,8 +321,8 @@ func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 	_, _ = w.c.Set(ctx, w.subpath(workers, w.name), marshalJSON(current), ops.Any)
 }
 
-// awaitEmpty returns when all tasks of the pool have ended. It watches one task at a time, so that a long
-// list is not read again after each.
+// awaitEmpty blocks until all tasks in the pool have finished. It watches one task at a time, to avoid
+// rereading a long list whenever a task finishes.
 func (w *worker) awaitEmpty(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		for {

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Clear deletes the items that wait or are delayed. It keeps those that a consumer has, and the dead letters.
-// It returns how many items it has deleted and kept.
+// Clear deletes all waiting and delayed items. It keeps claimed items and dead letters. It returns the number
+// of items deleted and the number kept because they were claimed.
 func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	if err := q.retryRead(ctx, func() error { return q.c.Sync(ctx, q.path) }); err != nil {
 		return 0, 0, err
@@ -41,18 +41,19 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	return int(gone.Load()), int(claimed.Load()), err
 }
 
-// announceClear writes to the folder of the workers. Its mzxid tells them that an older item that is gone may not have
-// succeeded. That is a favour, which needs workers and the permission to write.
+// announceClear touches the workers/ znode. From its mzxid, workers can see that an older item may have been
+// cleared rather than completed by another worker. This is best effort: it does nothing if the znode is
+// missing or not writable.
 func (q *Queue) announceClear(ctx context.Context) error {
 	write := []ops.Op{ops.SetOp(q.sidePath(recipelayout.QueueWorkers), nil, ops.Any)}
-	err := q.write(ctx, write, func() (bool, error) { return false, nil }) // it can be repeated
+	err := q.write(ctx, write, func() (bool, error) { return false, nil }) // safe to retry
 	if errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrNoAuth) {
 		return nil
 	}
 	return err
 }
 
-// lastClear returns the transaction of the last announceClear, or 0.
+// lastClear returns the zxid of the last announceClear, or 0.
 func (q *Queue) lastClear(ctx context.Context) (int64, error) {
 	stat, _, err := q.c.Exists(ctx, q.sidePath(recipelayout.QueueWorkers))
 	if stat.Version == 0 {
@@ -61,8 +62,8 @@ func (q *Queue) lastClear(ctx context.Context) (int64, error) {
 	return stat.Mzxid, err
 }
 
-// deleteUnclaimed deletes an entry, with the znode of its delay unless that is "". It fails with
-// ops.ErrNodeExists if a consumer has the entry.
+// deleteUnclaimed deletes an entry and, if delay is not "", its delay znode. It fails with ops.ErrNodeExists
+// if a consumer has claimed the entry.
 func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
 	path, claim := q.entryPath(name), q.claimPath(name)
 	if delay != "" {

@@ -14,44 +14,43 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Consumer takes items from a queue. One goroutine may use it at a time; any goroutine may use the
-// items.
+// Consumer takes items from a queue. It is not safe for concurrent use, but the items that it returns may be
+// passed to other goroutines.
 //
-// It works with a list of the entries' names, which it reads again after a while. At first it takes
-// the first entry. If another consumer has claimed that, there was a collision: the consumer then
-// takes only entries of its share, which the hash of their names decides. After the first collision
-// there are 4 shares, after the next 16, and so on, and each time it chooses its share at random. So
-// consumers spread out without knowing of each other. After a second without a collision, the
-// number of shares is halved.
+// A Consumer works from a cached list of entry names, which it refreshes periodically. It normally takes the
+// first entry. If another consumer has already claimed that entry (a collision), it partitions the entries
+// into buckets by the hash of their names, and takes entries from one random bucket only. There are 4 buckets
+// after the first collision, 16 after the next, and so on, so consumers spread out without coordinating. The
+// number of buckets is halved after each second without a collision.
 type Consumer struct {
 	q    *Queue
 	list []entry       // the entries that were free when the list was read, in order
-	from int           // entries before this index are taken, or not in this consumer's share
+	from int           // entries before this index are taken or belong to other buckets
 	read time.Time     // when the list was read; zero if it must be read again
 	used bool          // the consumer has tried an entry of the list
-	left int           // the number of all entries when the list was read
-	next time.Duration // from then until the first delay ends; 0 if there is none
+	left int           // total number of entries when the list was read
+	next time.Duration // time from readAt until the first delay ends; 0 if there is none
 
-	shares     uint32    // how many shares the entries are divided into
-	share      uint32    // the share of this consumer
-	collided   time.Time // the last collision, or the last time that shares was halved
-	collisions int       // in a row
+	shares     uint32    // number of buckets that the entries are partitioned into
+	share      uint32    // selects this consumer's bucket, modulo buckets
+	collided   time.Time // time of the last collision, or of the last halving of buckets
+	collisions int       // number of consecutive collisions
 
-	// leftToOthers, if set, returns the entries of a list that this consumer does not take now.
+	// leftToOthers, if set, selects entries that this consumer should skip for now.
 	leftToOthers func(context.Context, []entry) (map[string]bool, error)
-	recheck      time.Duration // until it reads the list again; 0 if it has left no entry to others
+	recheck      time.Duration // delay before rereading the list; 0 if no entries were skipped
 
-	prepared bool // it has read the ACL for its first claim
-	known    bool // the queue is known to have this layout
+	prepared bool // the ACL for the first claim has been prefetched
+	known    bool // the queue is known to have the expected layout
 	line     waitingLine
 }
 
 const (
 	maxShares     = 256
-	shareBackoff  = time.Second      // without a collision, until shares is halved
-	listMaxAge    = time.Second      // until the list is read again
+	shareBackoff  = time.Second      // collision-free time after which the number of buckets is halved
+	listMaxAge    = time.Second      // age at which the cached list is reread
 	maxAgePerItem = time.Millisecond // added to listMaxAge for each entry, because long lists are slow
-	maxCollisions = 4                // in a row, until the list is read again
+	maxCollisions = 4                // consecutive collisions after which the list is reread
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
@@ -67,8 +66,9 @@ func onlyItem(items []*Item, err error) (*Item, error) {
 	return items[0], err
 }
 
-// try claims the next items, up to most. It may return items together with the failure of another claim. With sync,
-// it returns ErrEmpty only after the server has applied all earlier pushes of other clients.
+// tryClaim claims up to limit items without waiting. It may return items together with the error from another
+// claim. If sync is set, it syncs before returning ErrEmpty, so that it cannot miss an earlier push by
+// another client.
 func (k *Consumer) try(ctx context.Context, sync bool, most int) ([]*Item, error) {
 	for {
 		e, ok := k.pick()
@@ -92,7 +92,7 @@ func (k *Consumer) try(ctx context.Context, sync bool, most int) ([]*Item, error
 	}
 }
 
-// pickNames removes up to most of the next entries from the list.
+// pickNames removes up to limit entries from the cached list and returns their names.
 func (k *Consumer) pickNames(most int) (names []string) {
 	for len(names) < most {
 		e, ok := k.pick()
@@ -104,8 +104,8 @@ func (k *Consumer) pickNames(most int) (names []string) {
 	return names
 }
 
-// claimEach claims entries in one round trip, and returns the items that the caller can work on, in order. Each claim
-// is a transaction of its own, so that an entry that another consumer has does not undo the others.
+// claimEach claims entries in one round trip and returns the usable items, in order. Each claim is a separate
+// transaction, so that losing one entry to another consumer does not fail the rest.
 func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) > 1 {
 		k.q.c.Prepare(ctx) // or each claim would read the ACL
@@ -136,16 +136,16 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 	if len(items) > 0 {
 		k.collisions = 0
 	}
-	if divided.Load() { // into new entries
+	if divided.Load() { // an entry may have been split into new entries
 		k.read = time.Time{}
 	}
 	return items, err
 }
 
-// minRecheck is the least time between two reads of a list whose entries are left to others.
+// minRecheck is the minimum interval between rereads of a list with skipped entries.
 const minRecheck = 250 * time.Millisecond
 
-// refreshOwn is refresh without the entries that are left to others.
+// refreshOwn calls refresh and then removes the entries selected by leftToOthers.
 func (k *Consumer) refreshOwn(ctx context.Context) error {
 	began := time.Now()
 	k.recheck = 0
@@ -165,7 +165,8 @@ func (k *Consumer) waitForItems(ctx context.Context) error {
 	if k.recheck == 0 {
 		return k.line.wait(ctx, k.left > 0, k.next)
 	}
-	// Only the first waiting consumer watches the queue, so this one must not stand before the others.
+	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
+	// the idle consumers behind it.
 	if err := k.line.leave(ctx); err != nil {
 		return err
 	}
@@ -184,7 +185,8 @@ func (k *Consumer) checkLayout(ctx context.Context) error {
 	return orNone(err)
 }
 
-// pick removes the next entry from the list. It fails if the list is used up or too old.
+// pick removes and returns the next entry in the cached list. It reports false if the list is exhausted or
+// stale.
 func (k *Consumer) pick() (entry, bool) {
 	if k.collisions >= maxCollisions || time.Since(k.read) > listMaxAge+time.Duration(len(k.list))*maxAgePerItem {
 		return entry{}, false
@@ -197,12 +199,12 @@ func (k *Consumer) pick() (entry, bool) {
 	if e, ok := k.pickShare(); ok || k.used || len(k.list) == 0 {
 		return e, ok
 	}
-	// There are entries, but none in this consumer's share: it changes to another share.
+	// There are entries, but none in this consumer's bucket, so switch buckets.
 	k.share, k.from = k.list[rand.IntN(min(len(k.list), int(2*k.shares)))].hash, 0
 	return k.pickShare()
 }
 
-// pickShare removes the first entry of this consumer's share from the list.
+// pickFromBucket removes and returns the first entry in this consumer's bucket.
 func (k *Consumer) pickShare() (entry, bool) {
 	for ; k.from < len(k.list); k.from++ {
 		e := &k.list[k.from]
@@ -215,7 +217,7 @@ func (k *Consumer) pickShare() (entry, bool) {
 	return entry{}, false
 }
 
-// recordCollision notes that another consumer has claimed the entry, and changes the share.
+// recordCollision notes a lost race for an entry. It increases the number of buckets and picks a new one.
 func (k *Consumer) recordCollision() {
 	k.collisions++
 	k.collided = time.Now()
@@ -249,13 +251,14 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 	return false, err
 }
 
-// Next claims the next item, and waits for one if there is none. With drain it fails with ErrEmpty
-// once the queue has no items at all: none that waits, is claimed or is delayed.
+// Next claims the next item, blocking until one is available. If drain is set, it fails with ErrEmpty once
+// the queue has no waiting, claimed or delayed items.
 func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
 	return onlyItem(k.nextItems(ctx, drain, func() int { return 1 }))
 }
 
-// nextItems is Next for as many items as room returns once there are some. Like try, it may return items and an error.
+// nextItems is like Next, but claims up to capacity() items. Like tryClaim, it may return both items and an
+// error.
 func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) ([]*Item, error) {
 	for {
 		items, err := k.try(ctx, drain, room()) // without drain, a watch reports later pushes
@@ -273,7 +276,7 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) (
 		case errors.Is(err, ErrNone):
 			switch created := k.q.awaitCreation(ctx); {
 			case errors.Is(created, ErrEmpty):
-				return nil, err // the caller's time is over
+				return nil, err // the caller's wait has timed out
 			case created != nil:
 				return nil, created
 			}
@@ -285,7 +288,7 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) (
 	}
 }
 
-// Close removes the consumer from the waiting ones. The end of the session does so, too.
+// Close removes the consumer from the queue of idle consumers. Closing the session has the same effect.
 func (k *Consumer) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), k.q.c.SessionTimeout())
 	defer cancel()

@@ -14,13 +14,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Letter is a dead letter: an item that was given up.
+// Letter is a dead letter: an item that failed permanently and was moved out of the queue.
 type Letter struct {
-	Name   string    `json:"-"`              // of the letter's znode
-	Entry  string    `json:"entry"`          // the name that the item's znode had
-	Reason string    `json:"reason"`         // why it was given up
-	Tries  int       `json:"tries"`          // how often it was tried
-	At     time.Time `json:"at"`             // when it was given up
+	Name   string    `json:"-"`              // name of the letter's znode
+	Entry  string    `json:"entry"`          // original name of the item's znode
+	Reason string    `json:"reason"`         // why the item failed
+	Tries  int       `json:"tries"`          // number of attempts
+	At     time.Time `json:"at"`             // when the item became a dead letter
 	Line   bool      `json:"line,omitempty"` // it is a line of text: see PushOptions.Lines
 
 	raw []byte // the data of the item's znode
@@ -48,7 +48,7 @@ func decode(name string, data []byte) Letter {
 // Err returns why the letter cannot be read, or nil.
 func (l *Letter) Err() error { return l.err }
 
-// Data returns the item, or all data of the letter if it cannot be read.
+// Data returns the item stored in a dead letter, or the raw data if it cannot be decoded.
 func (q *Queue) Data(l Letter) []byte {
 	if items, err := q.layout.unpack(l.raw); err == nil && len(items) == 1 && l.err == nil {
 		return items[0]

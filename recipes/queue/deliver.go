@@ -10,19 +10,19 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// How many items a delivery claims at once. A reader that is slow gets fewer: other consumers
-// get nothing of what is claimed, and what was read may be delivered again if this process is
-// killed.
+// Limits on the batch of items that Deliver claims at once. A slow reader gets smaller batches, because
+// claimed items are unavailable to other consumers, and items that were already read may be redelivered if
+// this process is killed.
 const (
 	maxBatch      = 256                    // items
-	maxBatchBytes = 1 << 20                // expected of the next batch, from the mean of the last
-	maxBatchTime  = 100 * time.Millisecond // from the first to the last item of a batch
+	maxBatchBytes = 1 << 20                // estimated from the mean item size of the previous batch
+	maxBatchTime  = 100 * time.Millisecond // time spent delivering one batch
 )
 
-// Deliver calls f with item, which this consumer has claimed, and with those that follow it in
-// the queue: most items in all, or every one if most is 0. An item is deleted after f has
-// returned nil for it. After an error the item stays in the queue, with all that follow, and
-// Deliver returns the error. Claims and deletions of many items share a transaction.
+// Deliver calls f with item, which this consumer must have claimed, and then with the following items in the
+// queue. It stops after limit items in total or when the queue is empty; a limit of 0 means no limit. An item
+// is deleted after f returns nil for it. If f fails, that item and all later ones stay in the queue, and
+// Deliver returns the error. Claims and deletions are batched into transactions.
 func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*Item) error) error {
 	batch, delivered := []*Item{item}, 0
 	for {
@@ -36,8 +36,8 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 			bytes += len(batch[n].Data)
 			n++
 		}
-		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // the server's time must not count
-		// What was delivered must not come again, even if ctx has ended.
+		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
+		// Delete the delivered items even if ctx is done, so that they are not redelivered.
 		last, cancel := k.q.outlast(ctx)
 		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
@@ -71,8 +71,8 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	}
 	more, err := k.q.takeAll(ctx, k.pickNames(size-1))
 	if err != nil {
-		// Another consumer has claimed one of them. They are still in the queue, so this consumer
-		// must find them again, in their order; a lasting failure shows at the next claim.
+		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
+		// reread the list to take them in order. A persistent error will surface on the next claim.
 		k.recordCollision()
 		k.read = time.Time{}
 	}
@@ -121,8 +121,8 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	return items, nil
 }
 
-// finish deletes items that this session has claimed, in one transaction. If that is refused,
-// each is deleted by itself, so that one that is gone does not keep the others.
+// finish deletes claimed items in one transaction. If a znode is missing, it falls back to deleting the items
+// individually, so that one missing item does not block the rest.
 func (q *Queue) finish(ctx context.Context, items []*Item) error {
 	if len(items) == 0 {
 		return nil

@@ -1,34 +1,34 @@
-// Package queue implements a queue whose items survive the crash of a consumer.
+// Package queue implements a work queue with at-least-once delivery. Producers call [Queue.Push], and
+// consumers call [Consumer.Next] or [Queue.Work].
 //
 // An item stays in the queue until a consumer reports that it is done. A consumer claims an item with an
-// ephemeral znode. If the consumer dies, the claim is deleted with its session, and another consumer gets the
-// item. So no item is lost, but an unfinished one may be processed twice. A consumer that has lost its claim
-// cannot report an item as done. Items are taken by priority and then in the order in which they were pushed;
-// consumers that collide spread over the first entries instead of competing for one. A push wakes one waiting
-// consumer.
+// ephemeral znode. If the consumer crashes, the claim disappears with its session, and another consumer gets
+// the item. No item is lost, but an unfinished one may be processed twice. A consumer that has lost its claim
+// cannot report the item as done. Items are taken by priority and then in push order; consumers that collide
+// spread out over the first few entries instead of competing for one. A push wakes one waiting consumer.
 //
-// The servers count the claims of an item in the transaction that claims it, before any work starts. So an
-// item that crashes its consumers is not retried forever.
+// The transaction that claims an item also increments its attempt count, before any work starts. An item that
+// crashes its consumers is therefore not retried forever.
 //
-// A push whose answer was lost adds no item twice (see [Queue.Push]). A consumer keeps only the names of the
-// entries in memory.
+// A push whose reply was lost never adds an item twice; see [Queue.Push]. A consumer keeps only the names of
+// the entries in memory.
 //
-// ZooKeeper keeps everything in memory and sends the children of a znode in one response. So it suits queues
-// of thousands of items, but not of millions.
+// ZooKeeper keeps everything in memory and sends the children of a znode in one response, so it suits queues
+// of thousands of items, but not millions.
 //
-// # Names
+// # Znode layout
 //
-// The [Layout] decides which other clients can use the queue. The default is that of kazoo's LockingQueue:
-// items in entries, claims in taken. zooctl adds:
+// The [Layout] determines which other clients can use the queue. The default matches kazoo's LockingQueue,
+// with items under entries/ and claims under taken/. zooctl adds:
 //
-//	dead/LETTER           an item that was given up, with the reason
-//	delayed/TIME-ENTRY    the end of a delay; meanwhile a persistent znode in taken claims ENTRY
-//	ids/DAY/ID            the ids of pushed items
-//	idle/                 the queue of consumers that wait for an item
+//	dead/LETTER           a dead letter: a permanently failed item, with the reason
+//	delayed/TIME-ENTRY    when a delay ends; until then, a persistent znode in taken/ claims ENTRY
+//	ids/DAY/ID            the IDs of pushed items, for deduplication
+//	idle/                 the wait queue of idle consumers
 //	lines/FIRST+COUNT     the sequence numbers of items that are lines of text
-//	pushing/SESSION       the last push of a session
-//	pushing/ticket-…      the push of a command that is under way
+//	pushing/SESSION       a session's last push
+//	pushing/ticket-…      the idempotency token of a push in progress
 //	workers/              the running workers
 //
-// For layouts with the items directly under the path of the queue, these are under PATH-zooctl.
+// In layouts that store items directly under the queue's path, these znodes are under PATH-zooctl instead.
 package queue

@@ -15,7 +15,7 @@ import (
 var (
 	// ErrOptions means that the layout does not support an option.
 	ErrOptions = errors.New("not with this layout")
-	// ErrEmpty means that there is no item to take. It matches [recipes.ErrWaited].
+	// ErrEmpty means that there is no item to take. It matches [recipes.ErrWaitTimeout].
 	ErrEmpty = refuse(recipes.ErrWaitTimeout, "there is nothing to take")
 	// ErrNone means that the queue does not exist, because nothing was pushed yet. It matches ErrEmpty.
 	ErrNone = refuse(ErrEmpty, "there is no queue yet")
@@ -26,8 +26,8 @@ var (
 	// ErrNotClaimed means that the claim on an item was lost, so that another consumer may have it. It matches
 	// [lease.ErrDeleted].
 	ErrNotClaimed = refuse(lease.ErrDeleted, "the claim on the item is gone")
-	// ErrClaimUnconfirmed means that a claim got no answer and was given up. It may count as a try, so it matches
-	// [ops.ErrOutcomeUnknown].
+	// ErrClaimUnconfirmed means that a claim request got no reply and was abandoned. It may have been counted
+	// as an attempt, so the error matches [ops.ErrOutcomeUnknown].
 	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the claim on an item; the item stays in the queue")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].
 	ErrBad = refuse(recipes.ErrBadData, "unexpected data under the path of the queue")
@@ -35,7 +35,7 @@ var (
 	ErrLayout = refuse(ErrBad, "the queue has another layout")
 )
 
-// refusal is an error with its own text that wraps another one.
+// queueError is an error that originates in this package. It wraps kind but has its own message.
 type refusal struct {
 	text string
 	kind error
@@ -48,8 +48,8 @@ func refuse(kind error, format string, args ...any) error {
 func (r *refusal) Error() string { return r.text }
 func (r *refusal) Unwrap() error { return r.kind }
 
-// orNone returns ErrNone if err is about a missing znode, and otherwise err: consumers wait for the first
-// push.
+// noNodeAsErrNone maps ErrNoNode to ErrNone, so that consumers treat a missing queue as empty and wait for
+// the first push.
 func orNone(err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return ErrNone
@@ -57,7 +57,7 @@ func orNone(err error) error {
 	return err
 }
 
-// Refused reports whether err is an error of this package, and not one of the servers.
+// Refused reports whether err originated in this package rather than in the servers.
 func Refused(err error) bool {
 	_, ok := errors.AsType[*refusal](err)
 	return ok || errors.Is(err, ErrOptions)

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-// maxFailures limits the memory for the failures of a worker. It is more than a queue holds without force.
+// maxFailures bounds the number of failures that a worker remembers. It exceeds MaxEntries.
 const maxFailures = 20_000
 
 // failures are the items that have failed on a worker, by name.
@@ -22,8 +22,8 @@ type failures struct {
 }
 
 type failure struct {
-	created int64 // the transaction that created the item
-	claim   int   // the number of the claim that has failed
+	created int64 // the item's czxid
+	claim   int   // the item's claim count when it failed
 }
 
 func (f *failures) add(i *Item) {
@@ -42,8 +42,9 @@ func (f *failures) get(name string) (failure, bool) {
 	return last, ok
 }
 
-// leftToOthers returns the entries that this worker does not take now. After a failure here, an item first has
-// as many claims as there are other healthy workers. So the worker that has tried it longest ago can take it.
+// leftToOthers returns the entries that this worker should skip for now. After an item fails here, the worker
+// skips it until it has been claimed as many more times as there are other healthy workers. Retries therefore
+// rotate, and the worker that attempted the item longest ago can take it.
 func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]bool, error) {
 	var paths []string
 	for _, e := range list {
@@ -102,7 +103,8 @@ func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (fou
 	return found, err
 }
 
-// sparesLastTry reports whether a failing worker must leave the last try of an item to a healthy one.
+// shouldSkipLastAttempt reports whether this worker is failing and should leave the item's last attempt to a
+// healthy worker.
 func (w *worker) sparesLastTry(ctx context.Context, i *Item) bool {
 	if i.Try != w.Tries || !w.health.IsFailing() {
 		return false
@@ -111,11 +113,11 @@ func (w *worker) sparesLastTry(ctx context.Context, i *Item) bool {
 	return err != nil || others > 0
 }
 
-// maxNewLetters is how many dead letters a worker reads to learn the fates of its failures.
+// maxNewLetters is the maximum number of new dead letters that a finalStateReader reads at a time.
 const maxNewLetters = 64
 
-// fateReader finds out what has become of items. One that is gone without a dead letter is done, unless the
-// queue was cleared since its push.
+// finalStateReader determines the eventual result of failed items, for [job.Health]. An item that disappeared
+// without a dead letter has succeeded, unless the queue was cleared after it was pushed.
 type fateReader struct {
 	q        *Queue
 	failures *failures
@@ -158,7 +160,8 @@ func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.
 	return fates, err
 }
 
-// newLetters returns the dead letters since the last call, unless they are too many.
+// newLetters returns the dead letters created since the last call. If there are more than maxNewLetters, it
+// returns none and complete is false.
 func (r *fateReader) newLetters(ctx context.Context) (letters []Letter, complete bool, err error) {
 	names, err := r.q.list(ctx, r.q.sidePath(recipelayout.QueueDead))
 	names = slices.DeleteFunc(names, func(name string) bool { return name <= r.newest })
@@ -183,8 +186,8 @@ func (w *worker) publishHealth(ctx context.Context, failing bool) error {
 	return nil
 }
 
-// rest lets a failing worker wait before its next item, longer each time. A worker that drains the queue
-// does not outlast the items.
+// backOff makes a failing worker wait before its next item, with exponential backoff. In drain mode the wait
+// ends early when the queue is empty.
 func (w *worker) rest(ctx context.Context) {
 	if !w.health.IsFailing() {
 		w.rests = 0

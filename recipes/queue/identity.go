@@ -8,10 +8,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// checkIdentity fails if another item has taken the name of this one.
+// checkIdentity fails if a different item now has this item's name.
 //
-// If the entries are deleted, the sequence numbers start again, and a new item can have the name of an old one. A
-// transaction cannot compare a czxid, so this comes before each attempt.
+// If the entries' parent is deleted and recreated, the sequence numbers restart, so a new item can reuse an
+// old name. A transaction cannot compare a czxid, so this check precedes each write attempt.
 func (i *Item) checkIdentity(ctx context.Context) error {
 	if i.sighting.isCurrent() {
 		return nil
@@ -26,14 +26,15 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 	return nil
 }
 
-// sighting is the claim's read of an entry, with a watch. Until that fires, it says as much as another read would.
+// entryWatch is the watch set on an entry when it was claimed. As long as it has not fired, checkIdentity
+// need not reread the entry.
 type sighting struct {
 	at          time.Time // zero if the read has failed
 	change      <-chan ops.Event
 	reconnected <-chan struct{}
 }
 
-// maxSightingAge limits the trust in a watch: a stalled connection withholds its event.
+// maxWatchAge limits how long a watch is trusted, because a stalled connection delays its event.
 const maxSightingAge = time.Second
 
 // isCurrent reports whether the entry is still the one that was read.

@@ -12,32 +12,32 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Item is an item that this session has claimed. No consumer that respects claims gets it until one
-// of the methods gives the claim up or the session ends.
+// Item is a queue item that this session has claimed. No consumer that respects claims can take it until one
+// of its methods releases the claim or the session ends.
 type Item struct {
-	Name string // of its znode
+	Name string // name of the item's znode
 	Data []byte
-	Try  int // how often it was tried, with this try
-	Runs int // how often it was claimed, with this time: also when it was postponed or released
+	Try  int // number of attempts, including the current one
+	Runs int // number of claims, including the current one and those that were postponed or released
 
 	q               *Queue
 	raw             []byte // the data of its znode
-	created         int64  // the transaction that created its znode
+	created         int64  // czxid of the item's znode
 	sighting        sighting
-	uncountedClaims int // how many claims do not count as tries
+	uncountedClaims int // number of claims that do not count as attempts
 }
 
-// Path returns the path of the item's znode, which is the same for every try.
+// Path returns the path of the item's znode, which is the same for every attempt.
 func (i *Item) Path() string { return i.q.entryPath(i.Name) }
 
-// errTaken is an entry that another consumer has claimed or finished.
+// errTaken means that another consumer has claimed or finished the entry.
 var errTaken = errors.New("another consumer has the item")
 
 // claimEntry claims an entry, or fails with errTaken.
 //
-// The transaction also creates and deletes a child of the entry. This fails if the item is done
-// already, so that no claim remains without an entry. And the servers count the children that an
-// entry has had, which counts the claims without another write.
+// The transaction also creates and deletes a child of the entry, for two reasons. It fails if the item is
+// already done, so a claim is never left without an entry. It also advances the entry's cversion, which
+// counts the claims without a separate write.
 func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	var (
 		data []byte
@@ -79,17 +79,19 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 
 // claimed returns the item of an entry that this session has claimed.
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
-	// A user may have changed the data of the entry, which looks like an excused claim.
+	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
 		Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1),
 		q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version),
 	}
 }
 
-// tries is how often an entry was tried: how often it was claimed, without the excused claims.
+// attemptCount returns the number of attempts at an entry: its claims minus the uncounted ones, which the
+// data version records.
 func tries(stat ops.Stat) int { return claimCount(stat) - int(stat.Version) }
 
-// claimCount is how often an entry was claimed: how many children it has had.
+// claimCount returns the number of times an entry was claimed, which is the number of children ever created
+// under it.
 func claimCount(stat ops.Stat) int { return int(stat.Cversion+stat.NumChildren) / 2 }
 
 // holdsClaim reports whether this session has the claim on an entry.
@@ -98,14 +100,16 @@ func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
 	return ok && stat.EphemeralOwner == q.c.SessionID(), err
 }
 
-// undoClaims is dropUnknownClaims for items that nobody has tried, so the claims do not count.
+// undoClaims is like dropUnknownClaims, but for items that were never attempted, so the claims are not
+// counted.
 func (q *Queue) undoClaims(names ...string) { q.endClaims(names, q.releaseUntried) }
 
 // dropUnknownClaims deletes the claims of a transaction of unknown outcome, if it was applied. If it cannot do
 // that within the session timeout, it closes the session, which deletes them.
 func (q *Queue) dropUnknownClaims(names ...string) { q.endClaims(names, q.deleteClaims) }
 
-// endClaims calls end if this session has the claims, which are those of one transaction.
+// endClaims calls end if this session holds the claims. They were created in one transaction, so it checks
+// only the first. On any error it closes the session.
 func (q *Queue) endClaims(names []string, end func(context.Context, []string) error) {
 	ctx, cancel := q.outlast(context.Background())
 	defer cancel()
@@ -146,7 +150,8 @@ func (q *Queue) deleteClaims(ctx context.Context, names []string) error {
 	return q.c.DeleteSurely(ctx, claims...)
 }
 
-// outlast returns the context for the end of a claim, which must be written even if ctx has ended.
+// cleanupContext returns a context for releasing a claim. It ignores the cancellation of ctx and expires
+// after the session timeout.
 func (q *Queue) outlast(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), q.c.SessionTimeout())
 }
@@ -159,7 +164,8 @@ func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.
 // Release puts the item back as if it had not been tried.
 func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.keepTries()) }
 
-// Retry puts the item back after a failure. Any consumer gets it after a pause.
+// Retry returns the item to the queue after a failed attempt. It becomes available to all consumers after the
+// given delay.
 func (i *Item) Retry(ctx context.Context, after time.Duration) error {
 	if after <= 0 {
 		return i.releaseClaim(ctx)
@@ -167,12 +173,12 @@ func (i *Item) Retry(ctx context.Context, after time.Duration) error {
 	return i.releaseClaim(ctx, i.q.delay(i.Name, after)...)
 }
 
-// Postpone puts the item back for a pause. This does not count as a try.
+// Postpone returns the item to the queue with a delay, without counting the attempt.
 func (i *Item) Postpone(ctx context.Context, after time.Duration) error {
 	return i.releaseClaim(ctx, append(i.q.delay(i.Name, after), i.keepTries())...)
 }
 
-// Bury gives the item up: it becomes a dead letter, with the reason.
+// Bury turns the item into a dead letter with the given reason.
 func (i *Item) Bury(ctx context.Context, reason string) error {
 	line, err := i.IsLine(ctx)
 	if err != nil {
@@ -185,13 +191,13 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.sidePath(recipelayout.QueueDead, "letter-"), letter))
 }
 
-// keepTries takes the current claim out of the number of tries: see tries. It writes the same data again, which
-// increases the version of the entry.
+// uncountClaimOp returns an operation that excludes the current claim from the attempt count. It rewrites the
+// same data, which increments the entry's version; see attemptCount.
 func (i *Item) keepTries() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
-// releaseClaim deletes the claim in one transaction with more.
+// releaseClaim deletes the claim and applies the operations in more, in one transaction.
 func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
 	claim := i.q.claimPath(i.Name)
 	err := i.q.writeItems(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, more...))
@@ -213,7 +219,7 @@ func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) err
 	})
 }
 
-// missingNodeError returns the meaning of a missing znode in a transaction about the item.
+// missingNodeError translates an ErrNoNode from a transaction on the item into ErrNotClaimed or ErrBad.
 func (i *Item) missingNodeError(claim string, err error) error {
 	bad, ok := errors.AsType[*ops.Error](err)
 	switch {
@@ -226,8 +232,8 @@ func (i *Item) missingNodeError(claim string, err error) error {
 	return &ops.Error{Op: "queue", Path: i.q.path, Err: refuse(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 
-// delay hides an entry from all consumers: it creates a persistent claim, and a znode with the
-// time at which the claim is to be deleted.
+// delayOps returns the operations that hide an entry from all consumers for d. They create a persistent
+// claim, and a delay znode whose name records when the claim is to be deleted.
 func (q *Queue) delay(name string, d time.Duration) []wire.MultiOp {
 	until := time.Now().Add(d)
 	return []wire.MultiOp{

@@ -111,12 +111,12 @@ func (l Layout) sibling(name string) string {
 	return name[:max(len(name)-recipelayout.SequenceDigits, len(l.prefix()))]
 }
 
-// entry is what the name of an item's znode tells.
+// entry holds the information parsed from an item's znode name.
 type entry struct {
 	name  string
 	order string    // the sort key
 	due   time.Time // the end of its delay; zero if it has none
-	hash  uint32    // of the name; it decides the share: see Consumer
+	hash  uint32    // hash of the name, which selects the bucket; see Consumer
 }
 
 // parse parses the name of an entry, and reports whether it is one.

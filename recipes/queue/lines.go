@@ -17,26 +17,28 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// A line of text is stored without its newline, because other clients of the queue expect the bytes of the item
-// and nothing else. A command that reads lines from its stdin needs the newline. Other clients also depend on
-// the names of entries, and delete them only without children, so the folder of lines has a mark for each push.
+// An item that is a line of text is stored without its newline, because other queue clients expect exactly
+// the item's bytes. A command that reads lines from stdin needs the newline, so such items have to be marked.
+// Other clients depend on the entry names and cannot delete entries that have children. The marks are
+// therefore stored separately, under lines/, one per push.
 //
-// The servers choose the names of the entries. The transaction of the push therefore creates a provisional mark,
-// which covers the entries with the same czxid. The pusher then replaces it by a mark FIRST+COUNT with their
-// sequence numbers, which also holds in a copy of the queue.
+// The servers choose the entry names, so the push transaction cannot refer to them. It creates a provisional
+// mark instead, which covers the entries with the same czxid. The producer then replaces it with a mark named
+// FIRST+COUNT after the entries' sequence numbers, which stays valid if the queue is copied.
 const (
 	provisionalMark = "new-"
-	lineSuffix      = "-line" // marks an entry with a name that zooctl has chosen
+	lineSuffix      = "-line" // replaces the mark for delayed entries, whose names zooctl chooses
 )
 
-// pushesPerSweep: a pusher deletes old marks that often, for consumers that do not know them.
+// pushesPerSweep is how often a producer deletes obsolete marks, in case the consumers use another library
+// and never do.
 const pushesPerSweep = 64
 
 func (q *Queue) linesFolder() string { return q.sidePath(recipelayout.QueueLines) }
 
 func (q *Queue) lineMark(name string) string { return q.sidePath(recipelayout.QueueLines, name) }
 
-// add sends a transaction that creates sequential entries. With lines, it marks them.
+// add sends a transaction that creates sequential entries. If lines is set, it marks them as lines of text.
 func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
 	if !lines {
 		_, err := send(all)
@@ -60,14 +62,14 @@ func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send fu
 		return err
 	}
 	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMark(span.String()), nil)}
-	_, _, folder, _ := q.c.MultiThenGet(ctx, replace, q.linesFolder()) // after a failure the provisional mark holds
+	_, _, folder, _ := q.c.MultiThenGet(ctx, replace, q.linesFolder()) // on failure, the provisional mark stays in effect
 	if created := (folder.Cversion + folder.NumChildren) / 2; created > 0 && created/2%pushesPerSweep == 0 {
 		q.removeOldLineMarks(ctx)
 	}
 	return nil
 }
 
-// lineSpan is the sequence numbers of the entries of one push.
+// lineSpan is the range of sequence numbers created by one push.
 type lineSpan struct{ first, count int64 }
 
 func (s lineSpan) String() string { return fmt.Sprintf("%d+%d", s.first, s.count) }
@@ -87,12 +89,12 @@ func sequenceOf(name string) (int64, bool) {
 	return int64(n), err == nil
 }
 
-// lineMarks is the folder of lines, as it was read.
+// lineMarks is a snapshot of the marks under lines/.
 type lineMarks struct {
 	names  []string
 	spans  []lineSpan
 	pushes []int64 // the czxids of the provisional marks
-	seen   int64   // it has the marks of all entries that were created up to this transaction
+	seen   int64   // the snapshot covers all entries created up to this zxid
 }
 
 func (m *lineMarks) cover(i *Item) bool {
@@ -100,7 +102,7 @@ func (m *lineMarks) cover(i *Item) bool {
 	return slices.Contains(m.pushes, i.created) || (ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) }))
 }
 
-// lineCache has the marks that were read last.
+// lineCache holds the most recent snapshot of the marks.
 type lineCache struct {
 	mu   sync.Mutex
 	last lineMarks
@@ -148,7 +150,7 @@ func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 		}
 		replaced = replaced || !exists
 	}
-	if replaced { // provisional marks that are new in this list are of pushes after m.seen
+	if replaced { // list again to find the replacement; new provisional marks belong to pushes after m.seen
 		if m.names, err = q.list(ctx, q.linesFolder()); err != nil {
 			return m, err
 		}
@@ -193,13 +195,14 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	acl, _, err := i.q.c.ACL(ctx, i.Path())
 	wg.Wait()
 	if errors.Is(err, ops.ErrNoNode) {
-		err = nil // whatever happens to the item next says that it is gone
+		err = nil // the next operation on the item reports that it is gone
 	}
 	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(unread, err)
 }
 
-// lineACL is the only mark that the releases up to 5b216d0 write and read: a redundant entry in an open ACL.
-// Without it, their workers pass a line without its newline, and "while read" drops it.
+// lineACL returns an open ACL with a redundant entry. It is the only line mark that zooctl releases up to
+// 5b216d0 understand. Without it, their workers would pass a line without its newline, and a "while read"
+// loop would drop it.
 func lineACL() []wire.ACL {
 	return append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
 }
@@ -216,8 +219,8 @@ func (q *Queue) removeOldLineMarks(ctx context.Context) {
 	}
 }
 
-// removeLineMarks deletes those of the sorted marks that cover no entry. entries must have been read after them.
-// A mark that it fails to delete does no harm, and a later call deletes it.
+// removeLineMarks deletes the marks that no longer cover any entry. marks must be sorted and must have been
+// read before entries. Errors are ignored: a leftover mark is harmless, and a later call deletes it.
 func (q *Queue) removeLineMarks(ctx context.Context, marks []string, entries []entry) {
 	if len(marks) == 0 {
 		return

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Entry is an item as it is listed.
+// Entry describes an item in the result of [Queue.List].
 type Entry struct {
 	Name     string     `json:"name"`
 	Path     string     `json:"path"`
@@ -17,11 +17,11 @@ type Entry struct {
 	State    string     `json:"state"`              // "waiting", "taken" or "delayed"
 	Until    *time.Time `json:"until,omitempty"`    // the end of its delay
 
-	// Only a long list has these.
-	Tries  int        `json:"tries,omitempty"`  // how often it was tried
+	// The remaining fields are set only if List is called with long=true.
+	Tries  int        `json:"tries,omitempty"`  // number of attempts
 	Size   int        `json:"size,omitempty"`   // bytes
 	Pushed *time.Time `json:"pushed,omitempty"` // when it was pushed
-	By     string     `json:"by,omitempty"`     // the consumer that has claimed it, as it describes itself
+	By     string     `json:"by,omitempty"`     // name of the consumer that has claimed the item
 }
 
 // The states of an entry.
@@ -31,8 +31,8 @@ const (
 	Delayed = "delayed"
 )
 
-// List returns the items in the order in which they are taken. A long list needs a request for each
-// item. If there is no queue yet, List fails with [ops.ErrNoNode], as Count and Letters do.
+// List returns the items in delivery order. If long is set, it fills in all fields, at the cost of a request
+// per item. If the queue does not exist yet, List fails with [ops.ErrNoNode], as do Count and Letters.
 func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 	n, err := q.readNames(ctx)
 	if err != nil {
@@ -59,7 +59,7 @@ func (q *Queue) List(ctx context.Context, long bool) ([]Entry, error) {
 	return all, forEachConcurrently(all, func(_ int, e *Entry) error { return q.describe(ctx, e) })
 }
 
-// describe reads the fields of a long list. It leaves an entry that was deleted meanwhile as it is.
+// describe fills in the long-listing fields of e. It leaves e unchanged if the entry has been deleted.
 func (q *Queue) describe(ctx context.Context, e *Entry) error {
 	stat, ok, err := q.c.Exists(ctx, e.Path)
 	if err != nil || !ok {
@@ -80,7 +80,7 @@ func (q *Queue) describe(ctx context.Context, e *Entry) error {
 	return err
 }
 
-// Counts is how many items a queue has.
+// Counts holds the number of items in each state.
 type Counts struct {
 	Items   int `json:"items"`   // all items, without dead letters
 	Taken   int `json:"taken"`   // how many of them are claimed

@@ -16,11 +16,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// listing is what the names of the znodes tell about a queue.
+// listing is the state of a queue as derived from its znode names.
 type listing struct {
-	entries []entry           // in order
-	taken   map[string]bool   // entries with a claim, also the delayed ones
-	delayed map[string]string // by entry: the name of the znode with the end of its delay
+	entries []entry           // in delivery order
+	taken   map[string]bool   // entries that have a claim, including delayed ones
+	delayed map[string]string // maps an entry's name to the name of its delay znode
 }
 
 // hash spreads entries evenly. All clients compute the same one.
@@ -30,7 +30,7 @@ func hash(name string) uint32 {
 	return h.Sum32()
 }
 
-// readNames reads the names of all znodes of the queue, with requests at the same time.
+// readNames lists the entries, claims and delays concurrently.
 func (q *Queue) readNames(ctx context.Context) (listing, error) {
 	var (
 		wg   sync.WaitGroup
@@ -71,7 +71,8 @@ func (n *listing) dueAt(e entry) time.Time {
 	return e.due
 }
 
-// orphanedDelays returns the deleted entries whose delay is over. Their claims would stay for ever.
+// orphanedDelays returns the deleted entries whose delay has elapsed. Their persistent claims would otherwise
+// stay forever.
 func (n *listing) orphanedDelays() (orphans []entry) {
 	if len(n.delayed) == 0 {
 		return nil

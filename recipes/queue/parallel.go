@@ -4,7 +4,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// maxInFlight is how many requests wait for their answers at the same time.
+// maxInFlight is the maximum number of concurrent requests.
 const maxInFlight = 64
 
 // forEachConcurrently calls f for every element, maxInFlight at a time, and returns the first error. Unlike

@@ -18,11 +18,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// The limits of a push that is not forced: ZooKeeper keeps everything in memory, and sends a znode
+// Limits that apply unless PushOptions.Force is set. ZooKeeper keeps everything in memory, and sends a znode
 // or a list of children in one response.
 const (
-	MaxEntries = 10_000    // in the queue
-	MaxBytes   = 256 << 10 // in an item
+	MaxEntries = 10_000    // items per queue
+	MaxBytes   = 256 << 10 // bytes per item
 )
 
 // maxItem is the limit for forced items. It leaves room for the request that turns an item into a
@@ -33,23 +33,24 @@ const maxItem = ops.MaxRequest - 4<<10
 type PushOptions struct {
 	Priority    int           // lower numbers come first; the range depends on the layout
 	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
-	ID          string        // push nothing if an item with this id was pushed today or yesterday
-	Delay       time.Duration // no consumer gets the item before
+	ID          string        // deduplication key: push nothing if this ID was pushed today or yesterday
+	Delay       time.Duration // hide the items from consumers for this long
 	Force       bool          // ignore MaxEntries and MaxBytes
 	Lines       bool          // the items are lines of text: commands read them with a newline at the end
 }
 
-// Push adds all items in this order, or none. It returns how many it has added: none if there was
-// a push with the same id before.
+// Push atomically adds the items, in order. It returns the number of items added, which is 0 if o.ID has been
+// pushed before.
 //
-// A lost answer does not lead to a second push. Each push writes its name into a znode of this
-// session, in the same transaction, so that Push can find out whether it was applied. Only if the
-// session is lost, too, or is a local one without such znodes, Push fails with [ops.ErrOutcomeUnknown].
+// A lost reply never causes a duplicate. The push transaction also writes a random push ID to an ephemeral
+// marker znode, so Push can check whether it was applied. Push fails with [ops.ErrOutcomeUnknown] only if the
+// session is lost too, or if it is a local session, which cannot own ephemeral znodes.
 func (q *Queue) Push(ctx context.Context, items [][]byte, o PushOptions) (int, error) {
 	return q.push(ctx, items, o, true)
 }
 
-// PushInBatches is [Queue.Push] for more items than a transaction holds. After an error, it has added the first n.
+// PushInBatches is like [Queue.Push], but splits the items over several transactions if necessary. On error,
+// the first n items have been added.
 func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions) (n int, err error) {
 	for n < len(items) {
 		more, err := q.push(ctx, items[n:], o, false)
@@ -60,7 +61,8 @@ func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions
 	return n, nil
 }
 
-// push adds items in one transaction: all of them if atomic is set, and else as many as a batch holds.
+// push adds items in one transaction: all of them if atomic is set, and otherwise as many as fit into a
+// batch.
 func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic bool) (int, error) {
 	if o.ID != "" && len(items) != 1 {
 		return 0, refuse(ErrOptions, "an id is for one item, not for %d", len(items))
@@ -74,9 +76,9 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	}
 	named := o.Delay > 0 && q.layout == Kazoo
 	var t *ticket
-	var preparing sync.WaitGroup // in the round trip of the limits
+	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.c.Prepare(ctx) })
-	if session.IsDisposable(ctx) && !o.Lines && o.ID == "" { // the znode of an id outlasts the session, too
+	if session.IsDisposable(ctx) && !o.Lines && o.ID == "" { // an ID's persistent znode already serves as an idempotency token
 		preparing.Go(func() { t = q.createTicket(ctx) })
 	}
 	var next int64
@@ -116,7 +118,7 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	return len(writes), nil
 }
 
-// checkSizes refuses items that are too long.
+// checkSizes rejects items that are too large.
 func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	for _, item := range items {
 		switch n := len(q.layout.pack(item)); {
@@ -129,7 +131,8 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	return nil
 }
 
-// checkRoom refuses more items than a queue should have. It returns the next sequence number of the entries.
+// checkCapacity rejects a push that would exceed MaxEntries or exhaust the sequence numbers, unless force is
+// set. It returns the next sequence number.
 func (q *Queue) checkRoom(ctx context.Context, more int, force bool) (next int64, err error) {
 	next, count, err := q.readEntries(ctx)
 	switch {
@@ -174,11 +177,12 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...)
 }
 
-// errKnown is an id that was used before.
+// errDuplicateID means that PushOptions.ID has been used before.
 var errKnown = errors.New("an item with this id was pushed before")
 
-// pushOnce applies a push exactly once. It writes the name of the push into a znode of this session, and into that
-// of the id.
+// pushOnce applies a push exactly once. The transaction writes a random push ID to this session's marker
+// znode and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
+// push was applied.
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -189,7 +193,7 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	}
 	for {
 		all, witness := append([]wire.MultiOp{mark}, push...), path
-		if q.local { // the folder of the marks is still needed: it shows that the path is a queue
+		if q.local { // no marker is possible, but its parent must exist to identify the path as a queue
 			all = append(txn.Absent(path), push...)
 		}
 		if id != "" {
@@ -202,9 +206,9 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
 				return string(data) == this, err
-			case id == "" && q.local && path != q.markPath(): // the end of a local session stops no write on its way
+			case id == "" && q.local && path != q.markPath(): // the session changed, and a local session's in-flight write may still be applied
 				return false, ops.ErrOutcomeUnknown
-			case id == "" && (q.local || path != q.markPath()): // an applied push would have no mark either
+			case id == "" && (q.local || path != q.markPath()): // the marker would be missing even if the push had been applied
 				return false, q.checkUnchanged(ctx, before)
 			}
 			return false, nil
@@ -230,12 +234,12 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	}
 }
 
-// markPath returns the path of the znode with the name of this session's last push.
+// markerPath returns the path of the znode that holds the push ID of this session's last push.
 func (q *Queue) markPath() string {
 	return q.sidePath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
 }
 
-// checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added after the transaction before.
+// checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added since the given zxid.
 func (q *Queue) checkUnchanged(ctx context.Context, before int64) error {
 	entries, exists, err := q.c.Exists(ctx, q.entries)
 	if err == nil && (!exists || entries.Pzxid > before) {
@@ -244,9 +248,9 @@ func (q *Queue) checkUnchanged(ctx context.Context, before int64) error {
 	return err
 }
 
-// useID returns the operations that record an id for today, in the last one. They fail if it is recorded for
-// yesterday, today or tomorrow, whose date another machine may have already: to create and delete
-// a znode checks that it does not exist.
+// recordIDOps returns the operations that record id under today's date; the last operation creates the
+// record. They fail if id is already recorded for yesterday, today or tomorrow (another machine's clock may
+// be ahead). Creating and deleting a znode asserts that it does not exist.
 func useID(folder, id, push string, now time.Time) []wire.MultiOp {
 	name := "id-" + url.PathEscape(id)
 	var all []wire.MultiOp

@@ -17,24 +17,24 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Queue is a queue as one session sees it. It may be used by several goroutines.
+// Queue is a handle on a queue for one session. It is safe for concurrent use.
 type Queue struct {
 	c       *ops.Recipe
 	path    string
 	layout  Layout
 	entries string // the parent of the items
 	taken   string // the parent of the claims
-	side    string // the start of the paths that only zooctl uses
+	side    string // path prefix of the bookkeeping znodes
 	who     string // the client's name in its claims and registrations
 
-	mu    sync.Mutex // one push at a time; it guards last and local
-	last  string     // the name of this session's last push
-	local bool       // the session is a local one, which cannot have ephemeral znodes
+	mu    sync.Mutex // serializes pushes; guards lastPushID and localSession
+	last  string     // random ID of the last successful push
+	local bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
 
 	lines *lineCache
 }
 
-// Place is the path and the layout of a queue.
+// Place identifies a queue by its path and layout.
 type Place struct {
 	Path   string
 	Layout Layout // "" is Kazoo
@@ -68,33 +68,34 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	return q, nil
 }
 
-// sidePath returns a path among those that only zooctl uses.
+// metaPath returns the path of a bookkeeping znode, such as dead/ or workers/.
 func (q *Queue) sidePath(names ...string) string { return q.side + strings.Join(names, "/") }
 
 func (q *Queue) entryPath(name string) string { return ops.Join(q.entries, name) }
 func (q *Queue) claimPath(name string) string { return ops.Join(q.taken, name) }
 
-// retryRead repeats a read while there is no server, until ctx ends or the session must have expired.
+// retryRead retries a read while no server is reachable, until ctx is done or the session timeout has
+// elapsed.
 func (q *Queue) retryRead(ctx context.Context, f func() error) error {
 	began := time.Now()
 	return ops.Retry(ctx, func(err error) bool { return q.mayPass(err, began) }, f)
 }
 
-// mayPass reports whether a request failed because there is no server, and the session can still
-// exist.
+// isRetryable reports whether a request failed because no server is reachable, and the session may still be
+// alive.
 func (q *Queue) mayPass(err error, began time.Time) bool {
 	return ops.Transient(err) && time.Since(began) < q.c.SessionTimeout()
 }
 
-// write applies a transaction exactly once. If its answer is lost, write calls applied, after the
-// server has applied all earlier writes, and repeats the transaction only if applied returns
-// false. It creates missing parents, and waits for a server if there is none.
+// write applies a transaction exactly once. If the reply is lost, it syncs, calls applied, and resends the
+// transaction only if applied returns false. It creates missing parents and retries while no server is
+// reachable.
 func (q *Queue) write(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) error {
 	_, err := q.writeWithResults(ctx, all, applied)
 	return err
 }
 
-// writeWithResults is write that also returns the results, or nil if the answer was lost.
+// writeWithResults is like write, but also returns the results, which are nil if the reply was lost.
 func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) (results []wire.MultiResult, err error) {
 	err = q.writeBy(ctx, all, applied, func() (err error) {
 		results, err = q.c.Multi(ctx, all)
@@ -103,7 +104,7 @@ func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applie
 	return results, err
 }
 
-// writeBy is write with a function that sends the transaction.
+// writeFunc is like write, but calls send to send the transaction.
 func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() (bool, error), send func() error) error {
 	for began := time.Now(); ; {
 		err := send()
@@ -138,7 +139,7 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 	}
 }
 
-// named returns the queue for a client with another name.
+// withClientName returns a copy of q that uses a different client name.
 func (q *Queue) named(who string) *Queue {
 	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, side: q.side, who: who, lines: q.lines}
 }
@@ -179,7 +180,7 @@ func (q *Queue) makeFolder(ctx context.Context, folder string) error {
 	if folder == q.entries { // the sequence numbers start again
 		q.removeOldLineMarks(ctx)
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // a connection may not last for the transaction and this
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry here: an unstable connection may not survive both the transaction and this create
 		_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
@@ -189,7 +190,7 @@ func (q *Queue) makeFolder(ctx context.Context, folder string) error {
 	return err
 }
 
-// list returns the names of the children of folder, and none if it does not exist.
+// list returns the names of dir's children, or nil if dir does not exist.
 func (q *Queue) list(ctx context.Context, folder string) (names []string, err error) {
 	err = q.retryRead(ctx, func() (err error) {
 		names, _, err = q.c.Children(ctx, folder)

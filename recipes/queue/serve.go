@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Serve is [Queue.Work] with a new session whenever one is lost. dial opens a session; Serve calls
-// it until it succeeds, but returns the error of the first call.
+// Serve runs [Queue.Work] and continues on a new session whenever one is lost. dial opens a session. If the
+// first call to dial fails, Serve returns the error; later calls are retried until they succeed.
 func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), at Place, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	dialing, stop := context.WithCancel(ctx)
 	defer stop()
 	done := make(chan struct{})
-	go func() { // ends with Serve at the latest
+	go func() { // exits before Serve returns
 		defer close(done)
 		select {
 		case <-o.Stop:
@@ -52,7 +52,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		},
 	}
 	defer sessions.Close()
-	var failed error // of the work; a lost session is no failure of a worker that was told to stop
+	var failed error // Work's error, excluding session loss, which does not matter to a stopping worker
 	err := sessions.Run(dialing, func(c *ops.Conn) error {
 		err := workOn(ctx, dialing, c, at, cmd, o)
 		if !sessions.IsLost(c, err) {
@@ -69,7 +69,8 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	return err
 }
 
-// workOn waits for the queue until waiting ends, and works on it with one session.
+// workOn waits for the queue to exist, unless the waiting context is done first, and then processes it on the
+// session c.
 func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
 	q, err := Open(c, at)
 	if err != nil {
@@ -81,8 +82,8 @@ func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Comm
 	return q.Work(ctx, cmd, o)
 }
 
-// await reports whether the queue exists. Unless the worker is to drain it, await waits for the
-// queue. It returns false without an error if the worker has nothing more to do.
+// await blocks until the queue exists and returns true. In drain mode it does not wait. It returns false
+// without an error if the worker should exit.
 func (q *Queue) await(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
 		if err = q.c.Sync(ctx, q.path); err == nil {

@@ -15,34 +15,34 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// ticket is a persistent znode that a push creates while it reads the limits, and deletes in the transaction with its
-// items. So that transaction applies once at most, and any session can tell whether it has: the push can continue on a
-// new session.
+// pushToken is an idempotency token: a persistent znode that is created before a push and deleted by the push
+// transaction. The transaction can therefore be applied at most once, and any session can check whether it
+// was, so a push can be resumed on a new session.
 type ticket struct {
 	path    string
-	folder  int64     // the czxid of its parent
-	since   int64     // a transaction before the push
-	created time.Time // by the wall clock, which also runs while the machine sleeps
+	folder  int64     // detects that the token's parent was recreated
+	since   int64     // a zxid from before the push
+	created time.Time // wall-clock time, which keeps advancing while the machine sleeps
 }
 
 const (
 	ticketPrefix = "ticket-"
-	// The ticket of a pusher that was killed is deleted after ticketLifetime. Long before, a pusher stops taking
-	// the absence of its ticket for proof.
+	// Tokens left behind by killed producers are deleted after tokenLifetime. A producer accepts a missing
+	// token as proof of its push only for the much shorter tokenTrustPeriod.
 	ticketLifetime = 24 * time.Hour
 	ticketTrust    = time.Hour
-	// ticketDeleteTime limits the wait of a failed push for the deletion of its ticket.
+	// tokenDeleteTimeout bounds the time that a failed push spends deleting its token.
 	ticketDeleteTime = time.Second
 )
 
 var errTicketInconclusive = errors.New("another client may have deleted the ticket of the push")
 
-// createTicket returns nil if the push has to do without: in a new queue, without the permission to delete, or if the
-// ticket would take a round trip of its own.
+// createToken creates an idempotency token. It returns nil if the push has to proceed without one: the queue
+// is new, the client lacks delete permission, or the token would cost an extra round trip.
 func (q *Queue) createTicket(ctx context.Context) *ticket {
 	now, folder := time.Now().Round(0), q.sidePath(recipelayout.QueuePushing)
 	t := &ticket{path: ops.Join(folder, ticketPrefix+day(now, 0)+"-"+rand.Text()), created: now}
-	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // the deletion tests the permission
+	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // the delete in Absent verifies that deleting is permitted
 	_, found, err := q.c.CreateThenRead(session.GuessACL(ctx), create, []string{folder}, nil)
 	if isOutcomeUnknown(err) || (err == nil && found[0].Err != nil) {
 		q.deleteTicket(ctx, t)
@@ -56,15 +56,15 @@ func (q *Queue) createTicket(ctx context.Context) *ticket {
 	return t
 }
 
-// deleteTicket deletes a ticket that will not be used, even if ctx has ended.
+// deleteToken deletes an unused token, even if ctx is done.
 func (q *Queue) deleteTicket(ctx context.Context, t *ticket) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ticketDeleteTime)
 	defer cancel()
 	_ = q.c.DeleteSurely(ctx, t.path) // otherwise a later push deletes it
 }
 
-// removeOldTickets deletes the old ones among the names beside own. The date in a name saves reading the others, but
-// only the servers' clock decides.
+// removeOldTokens deletes the tokens among names that are older than own by at least lifetime. The date in
+// each name avoids reading recent tokens, but the decision is based on server timestamps.
 func (q *Queue) removeOldTickets(ctx context.Context, own *ticket, names []string, lifetime time.Duration) {
 	paths := []string{own.path}
 	for _, name := range names {
@@ -87,7 +87,7 @@ func (q *Queue) removeOldTickets(ctx context.Context, own *ticket, names []strin
 	})
 }
 
-// pushWithTicket applies a push exactly once, also if its session ends.
+// pushWithToken applies a push exactly once, even across a session loss.
 func (q *Queue) pushWithTicket(ctx context.Context, push []wire.MultiOp, t *ticket) error {
 	all := slices.Concat([]wire.MultiOp{txn.Delete(t.path)}, push)
 	unanswered := false
@@ -116,7 +116,7 @@ func (q *Queue) pushWithTicket(ctx context.Context, push []wire.MultiOp, t *tick
 	return err
 }
 
-// isTicketUsed reports whether the push has deleted its ticket.
+// isTokenUsed reports whether the push transaction has deleted its token.
 func (q *Queue) isTicketUsed(ctx context.Context, t *ticket) (bool, error) {
 	names, folder, err := q.c.Children(ctx, ops.Parent(t.path))
 	switch {
@@ -128,7 +128,7 @@ func (q *Queue) isTicketUsed(ctx context.Context, t *ticket) (bool, error) {
 	// The push would have changed the entries too. A change by another client looks the same.
 	entries, _, err := q.c.Exists(ctx, q.entries)
 	switch {
-	case errors.Is(err, ops.ErrNoAuth): // a pusher need not read them
+	case errors.Is(err, ops.ErrNoAuth): // producers are not required to have read permission
 	case err != nil:
 		return false, err
 	case entries.Pzxid <= t.since:

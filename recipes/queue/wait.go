@@ -15,29 +15,29 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// waitingLine is the place of a consumer among the waiting ones. The first of them watches the queue, and
-// each other one the consumer before it, so that a push wakes one consumer.
+// idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
+// items, and each of the others watches its predecessor, so that a push wakes only one consumer.
 type waitingLine struct {
 	q       *Queue
 	node    string                      // the znode of the waiting consumer; "" if it does not wait
-	events  map[string]<-chan ops.Event // by path: the watches without an event yet
-	wakeups int                         // in a row, without an item to take
+	events  map[string]<-chan ops.Event // watches that have not fired yet, by path
+	wakeups int                         // consecutive wakeups that found no item
 	noGuard bool
 }
 
-// The pause after a wakeup without an item grows by wakeupPause with each, up to maxWakeups times.
+// The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
 const (
 	wakeupPause = 10 * time.Millisecond
 	maxWakeups  = 10
 )
 
-// longestWait is the time after which the first consumer reads the queue without an event. A server sends none to a
-// client that may not read the znode at that moment.
+// longestWait is the interval at which the first idle consumer rereads the queue even without a watch event.
+// A server drops the event if the client lacks read permission at that moment.
 const longestWait = time.Minute
 
-// wait returns when there may be an item to take: after a change of the queue, or after the time
-// after, unless that is 0. When it has set a watch, it returns at once, because the caller has to
-// read the queue again. claimed says that the queue has entries whose consumers may put them back.
+// wait blocks until an item may be available: the queue changes, or the duration after elapses (if it is not
+// 0). If wait had to set a watch, it returns immediately, because the caller must reread the queue first.
+// claimed indicates that there are claimed entries, which their consumers may return to the queue.
 func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duration) error {
 	if err := l.awaitTurn(ctx); err != nil {
 		return err
@@ -77,7 +77,8 @@ func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duratio
 		return cmp.Or(context.Cause(ctx), l.q.c.Err())
 	}
 	l.wakeups = min(l.wakeups+1, maxWakeups)
-	// Each step of the other consumers is a change, but seldom an item.
+	// Throttle: every claim or deletion by another consumer fires the watch, but rarely makes an item
+	// available.
 	if l.wakeups > 1 && !await.Pause(ctx, time.Duration(l.wakeups)*wakeupPause) {
 		return context.Cause(ctx)
 	}
@@ -113,7 +114,7 @@ func (l *waitingLine) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
 			if !l.noGuard {
-				_ = runner.Guard(l.q.c.Conn) // without a guard, the next consumer waits for the session timeout if this process is killed
+				_ = runner.Guard(l.q.c.Conn) // without a watchdog, killing this process blocks the next consumer until the session expires
 			}
 			node, err := l.q.register(ctx, recipelayout.QueueIdle)
 			if err != nil {
@@ -142,8 +143,9 @@ func (l *waitingLine) awaitTurn(ctx context.Context) error {
 	}
 }
 
-// removeOthers deletes other znodes of this consumer. A create request may be applied after its
-// connection was lost and after a second request, and the consumer would wait behind its own znode.
+// removeDuplicates deletes this consumer's duplicate znodes and returns the remaining names. A create request
+// from a lost connection may be applied in addition to its retry, and the consumer would then wait behind its
+// own znode.
 func (l *waitingLine) removeOthers(ctx context.Context, names []string) ([]string, error) {
 	own := ops.Base(l.node)
 	guid := own[:len(own)-recipelayout.SequenceDigits]
@@ -158,7 +160,7 @@ func (l *waitingLine) removeOthers(ctx context.Context, names []string) ([]strin
 	return rest, nil
 }
 
-// awaitDeletion returns when a znode may be deleted.
+// awaitDeletion blocks until the znode is deleted or changed.
 func (l *waitingLine) awaitDeletion(ctx context.Context, before string) error {
 	var events <-chan ops.Event
 	err := l.q.retryRead(ctx, func() (err error) {
@@ -192,7 +194,7 @@ func (l *waitingLine) leave(ctx context.Context) error {
 	return err
 }
 
-// register creates an ephemeral znode for this process in one of the folders.
+// register creates an ephemeral sequential znode for this process under dir, a bookkeeping znode.
 func (q *Queue) register(ctx context.Context, folder string) (node string, err error) {
 	guid := strings.ToLower(rand.Text())
 	for {
@@ -209,7 +211,7 @@ func (q *Queue) register(ctx context.Context, folder string) (node string, err e
 	}
 }
 
-// unregister deletes the znode of register.
+// unregister deletes a znode created by register.
 func (q *Queue) unregister(node string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), q.c.SessionTimeout())
 	defer cancel()

@@ -21,13 +21,13 @@ import (
 
 const listDeadLetter hints.Hint = "`zooctl queue dead {queue}` lists it"
 
-// The environment of a command that works on an item.
+// Environment variables passed to the command that processes an item.
 const (
 	EnvPath = "ZOOCTL_QUEUE_PATH" // the path of the queue
-	EnvNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, the same for every try
+	EnvNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, which is the same for every attempt
 	EnvItem = runner.EnvItem      // the item, unless it contains a NUL or is too long for a variable
 	EnvTry  = job.EnvTry          // Item.Runs: 1, 2 …
-	EnvSlot = job.EnvSlot         // 1 to WorkOptions.Jobs; no other running command of the worker has it
+	EnvSlot = job.EnvSlot         // from 1 to WorkOptions.Jobs; unique among the worker's running commands
 )
 
 // The defaults of WorkOptions.
@@ -39,10 +39,10 @@ const (
 
 // WorkOptions are the options of Work.
 type WorkOptions struct {
-	Jobs  int             // commands that run at the same time; 0 is 1
-	Tries int             // how often an item is tried; 0 is DefaultTries
-	Pause time.Duration   // after the first failure of an item, doubled after each further one; 0 is DefaultPause
-	Limit time.Duration   // for the time of a command; 0 is none
+	Jobs  int             // number of commands to run concurrently; 0 means 1
+	Tries int             // maximum number of attempts per item; 0 means DefaultTries
+	Pause time.Duration   // initial retry delay, doubled after each failure; 0 means DefaultPause
+	Limit time.Duration   // per-command timeout; 0 means none
 	Drain bool            // return when the queue has no items left
 	Halt  bool            // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
 	Stop  <-chan struct{} // when it is closed, Work takes no more items and returns when the running commands have ended
@@ -54,23 +54,23 @@ type WorkOptions struct {
 
 	// ID is the worker's name for other clients; "" is the host and the process id.
 	ID string
-	// Placeholder, if set, stands for the item in the arguments of the command.
+	// Placeholder, if set, is replaced by the item in the command's arguments.
 	Placeholder string
-	// Streams says what the commands read, and how their output is kept apart.
+	// Streams configures the commands' stdin and the buffering and prefixing of their output.
 	Streams runner.Streams
 }
 
-// Work runs a command for each item, with the item on its stdin, until the queue is drained or
-// WorkOptions.Stop is closed. The exit code of the command decides about the item: 0 deletes it,
-// 75 postpones it, 65 makes it a dead letter, and any other code is a failed try. When ctx ends,
-// Work ends the commands and releases their items.
+// Work runs a command for each item, with the item on stdin, until the queue is drained or WorkOptions.Stop
+// is closed. The command's exit code determines what happens to the item: 0 deletes it, 75 postpones it, 65
+// makes it a dead letter, and any other code is a failed attempt. When ctx is done, Work terminates the
+// commands and releases their items.
 //
-// A worker leaves the retries of its failures to other workers, if there are any, and backs off if they succeed
-// there. If its command cannot start, or fails when its output has no reader, it releases the item and returns why.
+// A worker leaves the retries of its failed items to other workers, if there are any, and backs off if the
+// items succeed there. If the command cannot start, or fails after the reader of its output has gone away,
+// Work releases the item and returns the error.
 //
-// All claims belong to one session, and no command runs longer than the session certainly lives.
-// If the session is lost, Work ends the commands and returns the reason. Other workers get the
-// items then.
+// All claims belong to one session, and no command outlives the session's lease. If the session is lost, Work
+// terminates the commands and returns the reason, and the items pass to other workers.
 func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) error {
 	o.OnMessage = callback.Or(o.OnMessage, o.Tell)
 	if !runner.Supported() {
@@ -95,8 +95,9 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	}
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
 	if !cmd.NoGuard {
-		// Before the first claim: one of a killed worker that no guard knows of lasts until the session expires.
-		_ = runner.Guard(q.c.Conn) // the first command tries again, and reports a failure
+		// Start the watchdog before the first claim. If the worker were killed without one, its claims would
+		// last until the session expired.
+		_ = runner.Guard(q.c.Conn) // retried, with error reporting, when the first command starts
 	}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
 	if err != nil {
@@ -116,14 +117,14 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	return errors.Join(err, q.unregister(node))
 }
 
-// worker is one call of Work.
+// worker holds the state of one call to Work.
 type worker struct {
 	WorkOptions
 	q    *Queue
 	cmd  runner.Command
 	node string // its ephemeral znode, on which each command has a lease
 
-	session context.Context // ends when the worker must give up its session, with the reason
+	session context.Context // canceled, with a cause, when the worker must abandon its session
 	lose    context.CancelCauseFunc
 
 	slots  job.Slots
@@ -131,20 +132,21 @@ type worker struct {
 
 	health   *job.Health
 	failures failures
-	rests    int // how often it has rested while it is failing
+	rests    int // number of backoffs since the worker started failing
 
 	wg sync.WaitGroup
 }
 
-// maxClaims is how many items a worker claims at once. Each claim reads a value of unknown size, and the session's
-// budget for replies has room for so many. The items of a larger batch would all wait for its last.
+// maxClaims is the maximum number of items that a worker claims at once. Each claim reads a value of unknown
+// size, and this many fit into the session's memory budget for outstanding replies. In a larger batch, all
+// items would have to wait for the last one.
 const maxClaims = 16
 
 // work claims items whenever fewer than Jobs commands run.
 func (w *worker) work(ctx context.Context) error {
 	taking, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	w.wg.Go(func() { // ends with taking
+	w.wg.Go(func() { // exits when claimCtx is done
 		select {
 		case <-w.Stop:
 			stop(errStopped)
@@ -153,21 +155,21 @@ func (w *worker) work(ctx context.Context) error {
 		case <-taking.Done():
 		}
 	})
-	w.wg.Go(func() { // ends with taking
+	w.wg.Go(func() { // exits when claimCtx is done
 		if err := job.WatchIdle(taking, w.q.c.Conn); err != nil {
 			w.lose(err)
 		}
 	})
 	if w.Halt {
-		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // ends with taking
+		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // exits when claimCtx is done
 	}
-	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q, failures: &w.failures}).fates, w.publishHealth) }) // ends with taking
+	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q, failures: &w.failures}).fates, w.publishHealth) }) // exits when claimCtx is done
 	k := w.q.NewConsumer()
 	k.leftToOthers = w.leftToOthers
 	k.line.noGuard = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
-		if w.health.IsFailing() { // it rests before each item
+		if w.health.IsFailing() { // a failing worker backs off before each item
 			return 1
 		}
 		return min(1+w.Jobs-len(running), maxClaims)
@@ -190,9 +192,9 @@ func (w *worker) work(ctx context.Context) error {
 		}
 		for n, item := range items {
 			if n > 0 {
-				running <- struct{}{} // it is free: only this goroutine takes slots
+				running <- struct{}{} // cannot block: only this goroutine takes slots
 			}
-			w.wg.Go(func() { // ends with the item
+			w.wg.Go(func() { // exits when the item has been processed
 				defer func() { <-running }()
 				if err := w.runLeased(ctx, taking, item); err != nil {
 					stop(err)
@@ -219,8 +221,8 @@ func (w *worker) work(ctx context.Context) error {
 // errStopped is the cause when WorkOptions.Stop was closed.
 var errStopped = errors.New("told to stop")
 
-// runLeased is run under a lease of its own, so that a worker without commands sends no heartbeat. The item is
-// given back if taking ends before its command starts.
+// runLeased calls run under a per-item lease, so that an idle worker sends no heartbeats. The item is
+// released if claimCtx is done before its command starts.
 func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 	held := lease.Keep(w.q.c.Conn, w.node, 0)
 	defer held.Stop()
@@ -228,7 +230,7 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 	if err == nil {
 		err = w.run(ctx, taking, held, i)
 	} else if w.q.c.Connected() {
-		_ = w.finishItem(i, "given back", i.Release) // it reports a failure, and err stops the worker anyway
+		_ = w.finishItem(i, "given back", i.Release) // finishItem logs a failure, and err stops the worker anyway
 	}
 	if lost := held.Err(); lost != nil {
 		w.lose(lost)
@@ -241,7 +243,7 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 // this worker cannot go on.
 func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
-		i.Try-- // this claim is no try
+		i.Try-- // do not count this claim as an attempt
 		return w.giveUp(i, "its last worker died, or lost its session")
 	}
 	if w.sparesLastTry(ctx, i) {
@@ -250,7 +252,7 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 	line, err := i.IsLine(ctx)
 	if err != nil {
 		if ctx.Err() != nil || w.isOutage(err) {
-			err = nil // the lease says whether the session is lost
+			err = nil // the lease reports a lost session
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
@@ -262,7 +264,7 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
 		Output: w.output, Label: i.Data,
-		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone would not do: the next worker creates it again
+		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone is not enough, because the next worker recreates it
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
@@ -287,7 +289,8 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 		if r.NoStart {
 			break
 		}
-		// The session may survive, and its claim with it. The try counts, as after a lost session.
+		// The session, and with it the claim, may survive. The attempt counts, as it would after a session
+		// loss.
 		w.notify("%s is given back: its command was ended while the session was in doubt", i.Name)
 		return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, 0) })
 	case job.WorkerFault:
@@ -297,7 +300,7 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 	return cmp.Or(r.Err, released)
 }
 
-// handleFailure puts an item back after a failed try, or gives it up after the last one.
+// handleFailure requeues an item after a failed attempt, or makes it a dead letter after the last attempt.
 func (w *worker) handleFailure(i *Item, why string) error {
 	if i.Try >= w.Tries {
 		return w.giveUp(i, why)
@@ -311,8 +314,8 @@ func (w *worker) giveUp(i *Item, why string) error {
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
-// finishItem calls f, which deletes the item or puts it back. It does so even if the worker is being
-// stopped. If the servers refuse that, the worker cannot go on: no other would get the item.
+// finishItem calls f, which deletes or requeues the item, even if the worker is being stopped. If the servers
+// reject the write, the worker must stop, because no other worker would get the item.
 func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), w.q.c.SessionTimeout())
 	defer cancel()

@@ -1,9 +1,9 @@
-// Package react runs a command when znodes change.
+// Package react runs a command when znodes change. Its entry point is [Run].
 //
-// It runs one command at a time. The caller chooses what happens to changes that come while the command runs:
-// they are queued, skipped, or restart the command. Queued changes of the same znode are merged, so that a
-// command that hangs costs no memory. The end of the context ends the command with all its processes. A
-// command runs again for the same changes only if it has failed and the caller wants that.
+// Only one command runs at a time. Changes that arrive while it is running are queued, are skipped, or
+// restart the command; see [Busy]. Queued changes to the same znode are merged, so a hung command does not
+// cause unbounded memory use. Canceling the context terminates the command and all its descendants. A command
+// runs again for the same changes only if it failed and retries are enabled.
 package react
 
 import (
@@ -20,14 +20,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Busy selects what happens to changes that come while the command runs.
+// Busy selects what happens to changes that arrive while the command is running.
 type Busy int
 
-// The choices.
+// The available policies.
 const (
-	Queue   Busy = iota // they are queued
-	Skip                // they are skipped
-	Restart             // they end the command, and it runs again for them
+	Queue   Busy = iota // handle the changes after the command exits
+	Skip                // ignore the changes
+	Restart             // terminate the command and run it again for the new changes
 )
 
 // Options configure [Run].
@@ -37,14 +37,15 @@ type Options struct {
 	Busy    Busy
 	// Carry gives a restarted command the changes of the run that it replaces, too.
 	Carry bool
-	// OnUnfinished, if set, gets the changes for which the command has not succeeded, each time they change: those of
-	// the present run, and of runs that failed or were ended. Any goroutine may call it, but one at a time. Run
-	// then keeps the batches, so their source must not reuse them.
+	// OnUnfinished, if set, is called whenever the set of unhandled changes is updated. The set contains the
+	// changes of the current run and of earlier runs that failed or were terminated. Calls may come from any
+	// goroutine, but never concurrently. If OnUnfinished is set, Run retains the batches, so their source
+	// must not reuse them.
 	OnUnfinished func([]watch.Event)
-	// OnError, if set, gets the error with which Run will fail after the next batch, such as that of a command that
-	// cannot start. It should end the batches.
+	// OnError, if set, is called with a fatal error, such as a command that cannot start. Run may be blocked
+	// waiting for the next batch, so OnError should stop the batch sequence to let Run return the error.
 	OnError func(error)
-	Retry   int // how often a failed command runs again
+	Retry   int // number of times a failed command is retried
 
 	// OnMessage, if set, gets messages for the user.
 	OnMessage func(line string)
@@ -52,12 +53,12 @@ type Options struct {
 	Tell func(line string)
 }
 
-// The pauses before a failed command runs again. Each is twice as long as the previous one.
+// The initial and maximum delay of the exponential backoff between retries.
 const firstPause, lastPause = time.Second, time.Minute
 
 // Run runs the command for each batch until there are no more, and returns the exit code of the last command
-// that failed, or 0. It fails with the error of batches, the error of a command that cannot start, or the
-// cause of ctx. A gap without a change runs and restarts nothing.
+// that failed, or 0. It fails with an error from batches, the error of a command that cannot start, or the
+// cause of ctx. A batch that contains only [watch.Gap] events is ignored.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Command == nil {
@@ -102,15 +103,15 @@ func onlyGaps(events []watch.Event) bool {
 	return len(events) > 0 && !slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind != watch.Gap })
 }
 
-// reaction is the state of one call of Run. After done is closed, its goroutine may read what the command's
-// goroutine has written.
+// reaction is the state of one call to Run. Run may read the fields written by the command's goroutine only
+// after done is closed.
 type reaction struct {
 	Options
 
-	cancel     context.CancelFunc // of the last command
+	cancel     context.CancelFunc // cancels the most recent command
 	done       chan struct{}      // closed when that command has ended; nil before the first
 	code       int
-	replaced   []watch.Event // the changes of the last run, if newer ones have ended it
+	replaced   []watch.Event // the previous run's changes, if it was terminated because of newer ones
 	unfinished []watch.Event
 	err        error
 }
@@ -127,7 +128,7 @@ func (r *reaction) running() bool {
 	}
 }
 
-// errReplaced ends a command that the next one replaces.
+// errReplaced is the cancellation cause of a command that is being restarted.
 var errReplaced = errors.New("there are newer changes")
 
 // start runs the command in a goroutine, which stop and Run wait for.
@@ -150,7 +151,7 @@ func (r *reaction) start(ctx context.Context, events []watch.Event) {
 			if r.OnError != nil {
 				r.OnError(err)
 			}
-		case code == 0 && ctx.Err() == nil: // a command that is being ended may exit with 0
+		case code == 0 && ctx.Err() == nil: // a terminated command may still exit with 0
 			r.finish(events)
 		}
 	}()

@@ -6,8 +6,8 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// maxDeleted limits the deleted znodes among unfinished changes. A command that never succeeds, such as a service
-// under Restart, would collect them without end.
+// maxDeleted limits the number of deletion events kept as unfinished changes. They would otherwise accumulate
+// forever if the command never succeeds, as with a long-running service under Restart.
 const maxDeleted = 10_000
 
 // begin returns the changes for the next run, and records them as unfinished.
@@ -21,7 +21,7 @@ func (r *reaction) begin(events []watch.Event) []watch.Event {
 		return next
 	}
 	if isOnlyUnfinished {
-		r.unfinished = next // shared, since the first run has an event for each znode
+		r.unfinished = next // share the slice to save memory: the first run has an event for every znode
 	} else {
 		r.unfinished = joined(r.unfinished, events)
 	}
@@ -31,7 +31,8 @@ func (r *reaction) begin(events []watch.Event) []watch.Event {
 
 func isSameSlice(a, b []watch.Event) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
-// finish records that the command has succeeded. It has then seen a newer state of these znodes than any earlier run.
+// finish records that the command succeeded for events. This also settles earlier unfinished changes to the
+// same znodes, since the command has seen their newer state.
 func (r *reaction) finish(events []watch.Event) {
 	if r.OnUnfinished == nil {
 		return
@@ -44,7 +45,7 @@ func (r *reaction) finish(events []watch.Event) {
 	r.OnUnfinished(left)
 }
 
-// uncovered returns the unfinished changes of which events say nothing.
+// uncovered returns the unfinished changes that events do not supersede.
 func uncovered(unfinished, events []watch.Event) []watch.Event {
 	done := make(map[string]bool)  // paths
 	names := make(map[string]bool) // paths of children
@@ -71,7 +72,8 @@ func uncovered(unfinished, events []watch.Event) []watch.Event {
 	return left
 }
 
-// joined merges the changes of two runs. A gap stands for the oldest deletions beyond maxDeleted.
+// mergeEvents merges the changes of two runs. The oldest deletions beyond maxDeleted are replaced by a Gap
+// event.
 func joined(older, newer []watch.Event) []watch.Event {
 	excess := -maxDeleted
 	for _, e := range older {

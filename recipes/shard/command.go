@@ -11,11 +11,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// envKey is the variable with the key of a command.
+// envKey is the environment variable that holds a command's key.
 const envKey = "ZOOCTL_KEY"
 
-// Command returns a function for [Options.Do] that runs a command for each key, with the key in ZOOCTL_KEY and
-// the variables of its lock. The command's OnMessage gets a message when it ends by itself.
+// Command returns a function for [Options.Do] that runs a command for each key. The command's environment
+// contains the key in ZOOCTL_KEY and the variables that describe the key's lock. If the command exits on its
+// own, a message is sent to c.OnMessage.
 func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
 	onMessage := callback.Or(c.OnMessage, c.Tell) //nolint:staticcheck // callers may still set it
 	return func(ctx context.Context, key string, lock *recipes.Held) {

@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// Divide returns the member for each key. The order of the names does not matter. Without members the result
-// is empty.
+// Divide maps each key to a member. The result does not depend on the order of the names, and is empty if
+// there are no members.
 //
-// A key belongs to the member with the highest score for it, a hash of both names. If that member has its
-// maximum of keys already, the member with the next score gets the key. So the keys of a member that leaves go
-// to many others, and a new member gets some keys of each.
+// It uses rendezvous hashing with bounded load. A key goes to the member with the highest score, a hash of
+// both names. If that member is full, the key goes to the member with the next highest score. A departing
+// member's keys are therefore spread over many others, and a new member takes a few keys from each.
 func Divide(keys, members []string) map[string]string {
 	owner := make(map[string]string, len(keys))
 	if len(members) == 0 {

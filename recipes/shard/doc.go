@@ -1,10 +1,11 @@
-// Package shard divides a fixed set of keys, such as partitions, tenants or files, among running processes.
+// Package shard distributes a fixed set of keys, such as partitions, tenants or files, among running
+// processes. Each process calls [Join] to become a member.
 //
-// All members with the same keys and the same list of members compute the same division, without a
-// coordinator. No member has more than 1.25 times the average number of keys, rounded up, and none is without
-// keys while another has two. When a member joins or leaves, few other keys move. A member works on a key only
-// while it holds the lock of the key. So it does not start before the previous member has stopped, and it gets
-// a fencing number that grows with each change of the member.
+// All members compute the same assignment from the keys and the member list, without a coordinator; see
+// [Divide]. No member gets more than 1.25 times the average number of keys, rounded up, and no member is idle
+// while another has two keys. When a member joins or leaves, few other keys move. A member works on a key
+// only while it holds the key's lock. It therefore never starts before the previous owner has stopped, and it
+// gets a fencing token that increases with each change of owner.
 //
-// A new division does not interrupt all members: a member does not notice when keys move between others.
+// Rebalancing interrupts only the work on keys that move.
 package shard

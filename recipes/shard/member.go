@@ -26,11 +26,11 @@ import (
 
 // Options configure a member.
 type Options struct {
-	Name string // of the member, which determines its keys; "" is the host and the process id
+	Name string // the member's name, which determines its keys; defaults to "host:pid"
 
-	// Do works on a key until ctx ends, which happens when the key moves to another member or its lock is
-	// lost. The lock is released after Do has returned. If Do returns while the key still belongs to this
-	// member, it is called again after restartPause.
+	// Do works on a key until ctx is canceled, which happens when the key moves to another member or its lock
+	// is lost. The lock is released after Do returns. If Do returns while this member still owns the key, it
+	// is called again after one second.
 	Do func(ctx context.Context, key string, lock *recipes.Held)
 
 	// OnMessage, if set, gets messages for the user.
@@ -44,26 +44,27 @@ type profile struct {
 	Keys string `json:"keys"` // a digest of the keys, which must be the same for all members
 }
 
-// member is one member of the division at a path.
+// member is this process's membership in a shard group.
 type member struct {
 	Options
 
 	c     *ops.Conn
 	path  string
 	keys  []string
-	name  string // of its znode
+	name  string // name of the member's znode
 	about profile
 
 	wg   sync.WaitGroup
-	stop map[string]context.CancelFunc // for the keys of this member
+	stop map[string]context.CancelFunc // stops the work on each key that this member owns
 }
 
-// Join makes this process a member of the division of keys at a path until ctx ends, and then returns nil. It
-// waits while another session has a member with the same name.
+// Join makes this process a member of the shard group at path and calls opts.Do for each key assigned to it.
+// It runs until ctx is done, and then returns nil. If another session has a member with the same name, Join
+// waits until that member is gone.
 //
-// The error is recipes.ErrBadData if the members at the path divide other keys. It is ops.ErrSessionExpired if
-// the session is lost: every call of Do has returned by then, and the caller may join again with a new
-// session.
+// The error is recipes.ErrBadData if the existing members use a different set of keys. It is
+// ops.ErrSessionExpired if the session is lost; all calls to Do have returned by then, and the caller may
+// rejoin with a new session.
 func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Options) error {
 	if len(keys) == 0 {
 		return errtext.New(recipes.ErrBadData, "there are no keys to divide")
@@ -84,7 +85,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 		return err
 	}
 	work, stop := context.WithCancelCause(ctx)
-	m.wg.Go(func() { // ends with work
+	m.wg.Go(func() { // exits when work is canceled
 		if err := job.WatchIdle(work, c); err != nil {
 			stop(errtext.New(ops.ErrSessionExpired, "%v", err))
 		}
@@ -97,7 +98,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	}
 	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.SessionTimeout())
 	defer cancel()
-	_ = c.DeleteSurely(over, node) // the session deletes it when it expires
+	_ = c.DeleteSurely(over, node) // on failure, session expiry deletes the znode
 	if ctx.Err() == nil {
 		return err
 	}
@@ -117,7 +118,7 @@ func (m *member) register(ctx context.Context, node string) error {
 	warned := false
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.c.Children(ctx, membersPath(m.path))
-		if err == nil { // the members of older releases would count even a refused one
+		if err == nil { // check before joining: older zooctl releases would assign keys even to a mismatched member
 			_, err = m.withSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -140,7 +141,7 @@ func (m *member) register(ctx context.Context, node string) error {
 	})
 }
 
-// deleted returns the event of a znode that was deleted before a watch was set.
+// deletedEvent returns an already-fired watch, for a znode that was deleted before it could be watched.
 func deleted() <-chan ops.Event {
 	c := make(chan ops.Event, 1)
 	c <- ops.Event{Type: "deleted"}
@@ -165,7 +166,8 @@ func (m *member) follow(ctx context.Context) error {
 	})
 }
 
-// withSameKeys returns those of the members that divide the same keys as this one. It fails if the oldest does not.
+// withSameKeys returns the members in names that use the same key set as this one. It fails if the oldest
+// member does not.
 func (m *member) withSameKeys(ctx context.Context, names []string) (same []string, err error) {
 	nodes := make([]string, len(names))
 	for i, name := range names {
@@ -197,7 +199,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 	return same, nil
 }
 
-// divide starts to work on new keys of this member, and stops for keys that have moved to others.
+// rebalance starts work on newly assigned keys, and stops work on keys that have moved to other members.
 func (m *member) divide(ctx context.Context, members []string) {
 	owner := Divide(m.keys, members)
 	for _, key := range m.keys {
@@ -206,7 +208,7 @@ func (m *member) divide(ctx context.Context, members []string) {
 		case owner[key] == m.name && !has:
 			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.stop keeps cancel
 			m.stop[key] = cancel
-			m.wg.Go(func() { m.lookAfter(owned, key) }) // ends with owned
+			m.wg.Go(func() { m.lookAfter(owned, key) }) // exits when owned is canceled
 		case owner[key] != m.name && has:
 			stop()
 			delete(m.stop, key)
@@ -217,7 +219,7 @@ func (m *member) divide(ctx context.Context, members []string) {
 // restartPause is the time between a return of Do and its next call for the same key.
 const restartPause = time.Second
 
-// lookAfter calls Do for a key, under the lock of the key, until ctx ends.
+// serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done.
 func (m *member) lookAfter(ctx context.Context, key string) {
 	for ctx.Err() == nil && m.c.Err() == nil {
 		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
@@ -238,19 +240,19 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 			m.OnMessage(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
 		}
 		over, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
-		_ = lock.Release(over) // the session releases it when it expires
+		_ = lock.Release(over) // on failure, session expiry releases the lock
 		cancel()
 	}
 }
 
-// do calls Do, and ends its context when the lock is lost.
+// do calls Do, and cancels its context if the lock is lost.
 func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	defer cancel()
-	watch.Go(func() { // ends with ctx
+	watch.Go(func() { // exits when ctx is done
 		select {
 		case <-lock.Lost():
 			cancel()
@@ -260,5 +262,5 @@ func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
 	m.Do(ctx, key, lock)
 }
 
-// Lock is the path of the lock of a key.
+// Lock returns the path of a key's lock.
 func Lock(path, key string) string { return ops.Join(path, recipelayout.ShardKey+url.PathEscape(key)) }

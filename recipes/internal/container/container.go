@@ -1,5 +1,6 @@
-// Package container deals with znodes that a lock may have created. Those are containers, which the servers delete
-// with their data when they are empty. Servers do not tell a container from a persistent znode, so only the content can.
+// Package container detects znodes that a lock may have created as containers. The servers delete an empty
+// container along with its data. They do not reveal whether a znode is a container, so this package infers it
+// from the znode's children.
 package container
 
 import (
@@ -10,18 +11,19 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxReads limits the search. If it has found nothing but locks by then, it assumes that there is nothing else.
+// maxReads bounds the search. If only locks have been found by then, the subtree is assumed to contain
+// nothing else.
 const maxReads = 100
 
-// search looks through a subtree.
+// search holds the state of a subtree walk.
 type search struct {
 	c      *ops.Conn
 	reads  int
-	locks  int  // znodes of clients that it has found
-	direct bool // one of them is a child of the top
+	locks  int  // number of lock znodes found
+	direct bool // whether a lock znode is a direct child of the subtree's root
 }
 
-// mayVanish reports whether a znode has had children, and has none that will stay.
+// mayVanish reports whether a znode has had children and has no permanent ones.
 func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, error) {
 	if s.reads++; s.reads > maxReads {
 		return true, nil
@@ -46,15 +48,15 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 	return true, nil
 }
 
-// IsLock reports whether a znode has clients of a lock as children, and no child that will stay.
+// IsLock reports whether a znode has lock znodes as children and no permanent children.
 func IsLock(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	s := search{c: c}
 	vanishes, err := s.mayVanish(ctx, path, true)
 	return vanishes && s.direct, err
 }
 
-// MayVanish reports whether a znode looks like one that locks have left: it has had children, and has none that will
-// stay.
+// MayVanish reports whether a znode looks like a container created for locks: it has had children and has no
+// permanent ones.
 func MayVanish(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	if path == "/" {
 		return false, nil
@@ -62,8 +64,8 @@ func MayVanish(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	return (&search{c: c}).mayVanish(ctx, path, true)
 }
 
-// Keep makes sure that the servers do not delete the znode with this stat, if it has nothing but locks in use below it
-// and the ACL allows a child. It sends no request for one without children.
+// Keep adds a placeholder child so that the servers do not delete the znode. It does so only if the subtree
+// contains nothing but active locks and the ACL permits it. It sends no request if stat shows no children.
 func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 	if stat.NumChildren == 0 || path == "/" {
 		return nil
@@ -79,7 +81,7 @@ func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 	switch {
 	case errors.Is(err, ops.ErrNodeExists), errors.Is(err, ops.ErrNoAuth):
 		return nil
-	case errors.Is(err, ops.ErrOutcomeUnknown): // that is not about the caller's write
+	case errors.Is(err, ops.ErrOutcomeUnknown): // the caller's own write has not been sent, so its outcome is not in doubt
 		return &ops.Error{Op: "create", Path: path, Err: ops.ErrConnLost}
 	}
 	return err

@@ -9,22 +9,22 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// Fate is what has become of work after it has failed on this worker.
+// FinalState is the eventual result of work that failed on this worker.
 type Fate int
 
-// The fates.
+// The possible states.
 const (
-	Open          Fate = iota // it has not ended
-	DoneElsewhere             // so the failure was this worker's
-	NoEvidence                // it was given up or removed
+	Open          Fate = iota // not finished yet
+	DoneElsewhere             // succeeded on another worker, so this worker was at fault
+	NoEvidence                // abandoned or removed
 )
 
 const (
-	failingAfter = 3  // failures in a row that have succeeded elsewhere
-	maxFollowed  = 16 // failures whose fate a worker follows at a time
+	failingAfter = 3  // consecutive failures that must succeed elsewhere before the worker counts as failing
+	maxFollowed  = 16 // maximum number of failures tracked at a time
 )
 
-// HealthMessage returns the message of a worker whose health has changed.
+// HealthMessage returns the message to print when a worker's health changes.
 func HealthMessage(failing bool) string {
 	if failing {
 		return "work that has failed here has succeeded on other workers; this worker backs off until its command succeeds"
@@ -32,26 +32,27 @@ func HealthMessage(failing bool) string {
 	return "the command has succeeded; this worker no longer backs off"
 }
 
-// Rests are the pauses of a failing worker between two tries.
+// FailingBackoff is the delay between attempts on a failing worker.
 var Rests = Pauses{First: time.Second, Longest: time.Minute}
 
-// fatePauses are the pauses between two reads of the fates.
+// pollBackoff is the delay between polls for the final state of failed work.
 var fatePauses = Pauses{First: 250 * time.Millisecond, Longest: 10 * time.Second}
 
-// Health finds out that a worker is failing: since its last success, work has failed on it and then succeeded
-// elsewhere. Failures alone say nothing, since the work may be bad. Several goroutines may use it.
+// Health detects a faulty worker. A worker is failing if, since its last success, several pieces of work have
+// failed on it and then succeeded elsewhere. Failures alone prove nothing, since the work itself may be bad.
+// Health is safe for concurrent use.
 type Health struct {
 	changed chan struct{}
 
 	mu       sync.Mutex
-	followed []string // the work that has failed here, and has not ended
-	blamed   int      // how much of it was done elsewhere
+	followed []string // IDs of unfinished work that failed on this worker
+	blamed   int      // number of failures that then succeeded elsewhere
 }
 
 // NewHealth returns the health of a worker that has just started.
 func NewHealth() *Health { return &Health{changed: make(chan struct{}, 1)} }
 
-// Record notes the verdict of a try. Call it before other workers can see the verdict.
+// Record notes the verdict of an attempt. Call it before other workers can see the verdict.
 func (h *Health) Record(id string, v Verdict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -76,8 +77,8 @@ func (h *Health) IsFailing() bool {
 	return h.blamed >= failingAfter
 }
 
-// Follow reads the fates of failed work, and calls publish whenever IsFailing has changed, until ctx ends.
-// It repeats calls that fail. It sends no request while no failure is open.
+// Follow polls the final state of failed work and calls publish whenever IsFailing changes, until ctx is
+// done. Failed calls are retried. It does not poll while there are no unresolved failures.
 func (h *Health) Follow(ctx context.Context, fates func(context.Context, []string) (map[string]Fate, error), publish func(ctx context.Context, failing bool) error) {
 	published := false
 	for rounds := 1; ; rounds++ {
@@ -104,7 +105,7 @@ func (h *Health) Follow(ctx context.Context, fates func(context.Context, []strin
 	}
 }
 
-// openFailures returns the work whose fate can still change the health.
+// openFailures returns the IDs of failed work whose final state can still affect the worker's health.
 func (h *Health) openFailures() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -114,7 +115,8 @@ func (h *Health) openFailures() []string {
 	return slices.Clone(h.followed)
 }
 
-// apply reports whether any work has ended.
+// apply stops tracking finished work, counts the work that succeeded elsewhere, and reports whether any had
+// finished.
 func (h *Health) apply(fates map[string]Fate) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -8,10 +8,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// WatchIdle returns the reason when the worker needs a new session, or nil when ctx ends.
+// WatchIdle blocks until the worker needs a new session, and returns the reason. It returns nil when ctx is
+// done.
 //
-// The reason is [lease.ErrSilent] if the session has had no server for its timeout. Servers that
-// were restored from an older state refuse it for ever, and never say that it has expired.
+// The reason is [lease.ErrSilent] if the client has been disconnected for a whole session timeout. This check
+// is needed because servers restored from an older state reject the client forever without reporting that its
+// session has expired.
 func WatchIdle(ctx context.Context, c *ops.Conn) error {
 	for {
 		changed := c.Changed()

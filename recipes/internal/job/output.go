@@ -14,18 +14,19 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Output prints what the commands of one worker write, so that the pieces of different tries do not mix.
+// Output multiplexes the output of a worker's commands, so that concurrent attempts do not garble each
+// other's output.
 type Output struct {
 	runner.Streams
-	turn      chan struct{} // full while a try prints; it guards the destinations
+	turn      chan struct{} // a mutex for the destinations, held while an attempt prints
 	stdout    *destination
 	stderr    *destination
 	onWarning func(string)
 	warned    sync.Once
 }
 
-// NewOutput returns the output of a worker that prints to Stdout and Stderr of c. It returns nil if the commands
-// write there themselves.
+// NewOutput returns an Output that prints to c.Stdout and c.Stderr. It returns nil if s requires no
+// buffering, so that commands can write there directly.
 func NewOutput(c runner.Command, s runner.Streams) *Output {
 	if !s.LineBuffer && !s.Group && !s.Prefix {
 		return nil
@@ -46,20 +47,20 @@ func (o *Output) newDestination(w io.Writer) *destination {
 type destination struct {
 	to      io.Writer
 	buffer  *bufio.Writer
-	inLines bool    // no line has bytes of two tries
-	openBy  *stream // whose last line lacks its newline so far
+	inLines bool    // never mix the output of two attempts on one line
+	openBy  *stream // the stream that has printed an unterminated line, if any
 }
 
-// printer is the output of one try.
+// printer handles the output of one attempt.
 type printer struct {
 	*Output
 	stdout, stderr stream
 	prefix         string
-	ctx            context.Context // when it ends, the try stops waiting for a reader
-	onLoss         func(error)     // is told that stdout cannot be printed
+	ctx            context.Context // once done, a blocked write is abandoned after finalPrintTimeout
+	onLoss         func(error)     // called if stdout cannot be printed
 }
 
-// stream is stdout or stderr of one try. One goroutine uses it at a time.
+// stream is the stdout or stderr of one attempt. It is not safe for concurrent use.
 type stream struct {
 	*printer
 	dest    *destination
@@ -76,10 +77,10 @@ func (o *Output) newPrinter(ctx context.Context, label []byte, onLoss func(error
 	return p
 }
 
-// maxPrefix limits the bytes of an item that stand before each line.
+// maxPrefix is the maximum number of item bytes in a line prefix.
 const maxPrefix = 1 << 10
 
-// prefixOf returns an item as the first cell of a line.
+// prefixOf formats an item as a tab-terminated line prefix.
 func prefixOf(item []byte) string {
 	item, more := bytes.TrimRight(item, "\r\n"), ""
 	if len(item) > maxPrefix {
@@ -93,7 +94,7 @@ func prefixOf(item []byte) string {
 	}, string(item)) + more + "\t"
 }
 
-// Write implements io.Writer. It does not fail: the try reports a loss.
+// Write implements io.Writer. It never fails; print errors are reported by finish.
 func (s *stream) Write(b []byte) (int, error) {
 	lines := 0
 	if !s.Group {
@@ -122,10 +123,10 @@ func (p *printer) finish() error {
 	return p.stdout.err
 }
 
-// lastPrintTime is how long a try that was told to end waits for a reader that has stalled.
+// finalPrintTimeout is how long a canceled attempt waits for a stalled reader.
 const lastPrintTime = 5 * time.Second
 
-// print prints what the streams have pending, in one turn.
+// print writes the pending output of the streams without interleaving other output.
 func (p *printer) print(last bool, streams ...*stream) {
 	var pieces []*piece
 	for _, s := range streams {
@@ -140,7 +141,7 @@ func (p *printer) print(last bool, streams ...*stream) {
 		return
 	}
 	printed := make(chan struct{})
-	go func() { // ends when the reader reads or goes, since a write cannot be interrupted
+	go func() { // a write cannot be interrupted, so this runs until the reader reads or closes
 		defer close(printed)
 		p.turn <- struct{}{}
 		defer func() { <-p.turn }()
@@ -173,7 +174,7 @@ func (p *printer) await(printed <-chan struct{}) bool {
 	}
 }
 
-// piece is output of a stream that is printed in one turn.
+// chunk is a part of a stream's output that is printed without interleaving.
 type piece struct {
 	spool
 	from *stream
@@ -183,7 +184,7 @@ type piece struct {
 func (c *piece) print(last bool) error {
 	defer c.close()
 	d := c.from.dest
-	d.buffer.Reset(d.to) // or a full disk would fail all later tries
+	d.buffer.Reset(d.to) // clear the sticky error, or one full disk would fail all later attempts
 	if err := c.copyTo(c); err != nil {
 		return err
 	}
@@ -194,7 +195,7 @@ func (c *piece) print(last bool) error {
 	return d.buffer.Flush()
 }
 
-// Write passes bytes of the piece to its destination, with the prefix before each line.
+// Write copies b to the chunk's destination, adding the prefix before each line.
 func (c *piece) Write(b []byte) (int, error) {
 	d := c.from.dest
 	if !d.inLines {

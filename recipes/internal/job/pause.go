@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Pauses are the pauses between the tries of one piece of work.
+// Backoff computes exponential backoff delays between attempts.
 type Pauses struct {
-	First   time.Duration // each further pause is twice as long
-	Longest time.Duration // unless First is longer
+	First   time.Duration // the initial delay, which doubles after each attempt
+	Longest time.Duration // the maximum delay, unless First is longer
 }
 
-// After returns the pause after the nth try. It is up to a quarter shorter at random, so that work that has
-// failed together is not tried again together.
+// After returns the delay after the nth attempt. Jitter shortens it by up to 25%, so that work that failed
+// together is not retried together.
 func (p Pauses) After(n int) time.Duration {
 	d := p.First
 	for ; n > 1 && d < p.Longest; n-- {

@@ -15,25 +15,26 @@ import (
 
 const raiseProcessLimit hints.Hint = "the limit of processes is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
 
-// growEvery is the time after which one more command than before tries to start. The limit may have been reached
-// by other programs.
+// growEvery is the interval at which a reduced concurrency limit is raised by one. Other programs may have
+// used up the OS process limit only temporarily.
 const growEvery = 2 * time.Second
 
-// room is the number of commands that fit the system's limit of processes. The limit is one for the whole program.
+// processLimiter adapts the number of concurrent commands to the OS process limit. The whole program shares
+// one instance.
 type room struct {
 	mu      sync.Mutex
 	running int
-	limited bool      // a command has not fitted
-	most    int       // since then
-	waiting list.List // of chan struct{}, closed when there is room
-	growing bool      // a timer will raise most
+	limited bool      // a command has failed to start with EAGAIN
+	most    int       // the concurrency limit, if limited is set
+	waiting list.List // holds chan struct{} values, each closed when its command may start
+	growing bool      // a timer is pending that will raise limit
 	explain sync.Once
 }
 
 var processes room
 
-// runWithRoom runs the command of a try within its time limit. A command for an item waits until the system has room for it,
-// which costs the item neither a try nor time.
+// runThrottled runs the attempt's command with its timeout. If the command processes an item and hits the OS
+// process limit, it waits and starts again. The wait counts neither as an attempt nor towards the timeout.
 func (t Try) runWithRoom(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
 	once := func() (runner.Outcome, error) {
 		limited, cancel := await.Within(ctx, t.Limit, errLimit)
@@ -68,7 +69,9 @@ func explainLimit(cmd runner.Command) {
 	}
 }
 
-// enter counts a command when its turn has come, or when it will not start anyway. One that was refused comes first.
+// acquire blocks until a command may start, and counts it as running. It also returns, still counting the
+// command, if ctx is done or the lease is lost. If refused is set, the command has already hit the limit and
+// goes to the front of the queue.
 func (r *room) enter(ctx context.Context, lost <-chan struct{}, refused bool) {
 	turn := make(chan struct{})
 	r.mu.Lock()
@@ -94,7 +97,8 @@ func (r *room) enter(ctx context.Context, lost <-chan struct{}, refused bool) {
 	}
 }
 
-// leave ends the count of a command. full says that it has not fitted beside the others.
+// release stops counting a command. If full is set, the command hit the OS process limit, and the concurrency
+// limit drops to the number of commands still running.
 func (r *room) leave(full bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

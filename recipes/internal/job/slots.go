@@ -5,7 +5,8 @@ import (
 	"sync"
 )
 
-// Slots gives each running try of a worker a number of its own. The zero value is ready.
+// Slots assigns a distinct slot number to each of a worker's running commands. The zero value is ready to
+// use.
 type Slots struct {
 	mu   sync.Mutex
 	used []bool

@@ -13,12 +13,13 @@ const spoolMemory = 256 << 10
 
 // spool keeps output of any size until it is printed. The zero value is empty.
 type spool struct {
-	file   *os.File // has the first bytes; it has no name, so that nothing is left after a kill
-	size   int64    // of those
+	file   *os.File // holds the older bytes; unlinked, so that nothing is left behind after a kill
+	size   int64    // number of bytes in file
 	recent []byte
 }
 
-// add keeps b even if it fails. The caller must then empty the spool, to keep the memory bounded.
+// add appends b. If spilling to the file fails, b stays in memory, and the caller must drain the spool to
+// bound memory use.
 func (s *spool) add(b []byte) (err error) {
 	if s.recent = append(s.recent, b...); len(s.recent) < spoolMemory {
 		return nil

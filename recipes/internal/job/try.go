@@ -1,6 +1,6 @@
-// Package job runs one try of a command for a queue, a pool or a shard: it sets the environment, and
-// turns the end of the command into a verdict. It also has the output of tries, the pauses between them,
-// and the watch of an idle worker.
+// Package job runs a single attempt of a command for a queue, pool or shard worker. It sets up the
+// environment and maps the command's exit status to a [Verdict]. It also provides output multiplexing, retry
+// backoff and worker health tracking.
 package job
 
 import (
@@ -20,49 +20,50 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// The variables with Try.Number and Try.Slot.
+// Environment variables that carry Attempt.Number and Attempt.Slot.
 const (
 	EnvTry  = "ZOOCTL_TRY"
 	EnvSlot = "ZOOCTL_SLOT"
 )
 
-// Try is one run of a command.
+// Attempt describes one run of a command.
 type Try struct {
 	Command runner.Command
-	Lease   runner.Lease  // the command never runs past it
-	Limit   time.Duration // for the time of the command; 0 is none
+	Lease   runner.Lease  // the command is stopped before this lease expires
+	Limit   time.Duration // the command's timeout; 0 means none
 
 	Item        *runner.Item // the input, if there is one
-	Placeholder string       // stands for the item in the arguments, unless it is ""
-	NoStdin     bool         // the item is not on stdin
+	Placeholder string       // if not empty, replaced by the item in the arguments
+	NoStdin     bool         // do not pass the item on stdin
 
-	Output *Output // if set, it prints what would go to Stdout and Stderr of the command
-	Label  []byte  // names the try there
+	Output *Output // if set, the command's stdout and stderr are printed through it
+	Label  []byte  // the line prefix that Output uses for this attempt
 
 	// Result, if set, gets stdout, which is then not printed. Messages, if set, gets a copy of stderr.
 	Result, Messages io.Writer
 
-	Slot       int      // which of the worker's commands it is, from 1; 0 if they have no numbers
+	Slot       int      // the worker's slot number, starting at 1; 0 if slots are not used
 	Number     int      // 1 for the first run; 0 if runs are not counted
-	Lock       Lock     // zero if the try has no fencing number
+	Lock       Lock     // zero if the attempt has no fencing token
 	FenceNodes []string // a write with --fenced succeeds only while these znodes exist
-	Env        []string // the variables of the recipe, NAME=VALUE
+	Env        []string // additional environment variables, as NAME=VALUE
 }
 
-// Lock is what a command learns of the znode that gives it the work, in the variables of a lock.
+// Lock describes the znode that entitles a command to its work. The command receives it in the same
+// environment variables as a command that runs under a lock.
 type Lock struct {
 	Path, Node string
 	Fence      int64
 }
 
-// Result is the end of a try.
+// Result is the outcome of an attempt.
 type Result struct {
 	Verdict Verdict
-	Code    int    // the exit code; that of a shell if the command has none
+	Code    int    // the exit code, or a shell-style substitute if the command has none
 	Why     string // the reason in a few words; "" for Done
-	Ran     bool   // the command has ended by itself
-	Err     error  // for WorkerFault
-	NoStart bool   // for LeaseLost: the command was not started
+	Ran     bool   // the command ran and exited without being stopped by the worker
+	Err     error  // the cause, if Verdict is WorkerFault
+	NoStart bool   // the lease was lost before the command started
 }
 
 var (
@@ -70,12 +71,12 @@ var (
 	errNoReader = fmt.Errorf("the reader of this worker's output has gone: %w", syscall.EPIPE)
 )
 
-// TimedOut returns the result of a try that was ended at its time limit.
+// TimedOut returns the result of an attempt that exceeded its timeout.
 func TimedOut(limit time.Duration) Result {
 	return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", limit)}
 }
 
-// Run runs the command. When ctx ends, it ends the command.
+// Run runs the command, and terminates it if ctx is done.
 func (t Try) Run(ctx context.Context) Result {
 	cmd := t.Command
 	if t.Item != nil {
@@ -91,7 +92,7 @@ func (t Try) Run(ctx context.Context) Result {
 	if t.Output == nil {
 		return t.execute(ctx, cmd)
 	}
-	printing, stop := context.WithCancelCause(ctx) // the command gets no SIGPIPE that would end it
+	printing, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
 	defer stop(nil)
 	p := t.Output.newPrinter(ctx, t.Label, stop)
 	cmd.Stdout, cmd.Stderr = &p.stdout, &p.stderr
@@ -125,7 +126,7 @@ func (t Try) execute(ctx context.Context, cmd runner.Command) Result {
 		return TimedOut(t.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
-	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // it would stop one worker after the other
+	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // blame the item, or it would stop every worker in turn
 		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
 	case errors.Is(err, runner.ErrNotFound):
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
@@ -141,7 +142,8 @@ func (t Try) execute(ctx context.Context, cmd runner.Command) Result {
 	return Result{Verdict: VerdictOf(out.Code), Ran: true, Code: out.Code, Why: fmt.Sprintf("exit code %d", out.Code)}
 }
 
-// environment returns env with the variables of the try. Tries run at the same time, so env is not changed.
+// environment returns a copy of env with the attempt's variables added. env is shared between concurrent
+// attempts and must not be modified.
 func (t Try) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()

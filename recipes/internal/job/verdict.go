@@ -1,26 +1,26 @@
 package job
 
-// Verdict says what happens to the work after a try.
+// Verdict determines what happens to a piece of work after an attempt.
 type Verdict int
 
 // The verdicts.
 const (
 	Done        Verdict = iota // the work is finished
-	Later                      // it is tried again, and this try does not count
-	Bad                        // it is given up at once
-	Failed                     // it is tried again until its tries are used up
-	LeaseLost                  // other workers get it
-	Cancelled                  // the caller has ended the command
-	WorkerFault                // this worker can do no work, and this try does not count
+	Later                      // retry later without counting this attempt
+	Bad                        // give up without retrying
+	Failed                     // retry until the attempt limit is reached
+	LeaseLost                  // the work passes to another worker
+	Cancelled                  // the caller canceled the command
+	WorkerFault                // this worker is unable to work; the attempt does not count
 )
 
-// The exit codes of a command that are neither success nor an ordinary failure.
+// Exit codes with a special meaning: EX_DATAERR and EX_TEMPFAIL from sysexits.h.
 const (
 	CodeBad   = 65
 	CodeLater = 75
 )
 
-// The codes of tries without an exit code of the command, as timeout(1) and shells have them.
+// Substitute exit codes for commands that timed out or could not start, following timeout(1) and the shell.
 const (
 	codeTimeout   = 124
 	codeCannotRun = 126

@@ -1,4 +1,5 @@
-// Package reread has the loop in which every recipe waits: read the state with a watch, and again after a change.
+// Package reread implements the wait loop shared by the recipes: read the state and set a watch, then reread
+// it when the watch fires.
 package reread
 
 import (
@@ -9,19 +10,19 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ErrBusy is the answer to a client that did not want to wait. Package recipes exports it.
+// ErrBusy is returned when a non-blocking call would have to wait. Package recipes re-exports it.
 var ErrBusy = errors.New("another client holds the lock")
 
-// ShouldRetry reports whether a loop that reads the state before it writes should continue after err: there is time
-// left, and either no server can be reached or the connection was lost during a write.
+// ShouldRetry reports whether a read-then-write loop should start over after err. It should if ctx is not
+// done and either no server is reachable or the connection was lost during a write.
 func ShouldRetry(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Unanswered(err)
 }
 
-// Until calls look until it returns there. In between it waits for the change that look watches, and passes it
-// to the next call; if there is none, it calls look again at once. It waits for a server that cannot be
-// reached. With try, it fails with [ErrBusy] instead of waiting for a change. Other errors are those of look,
-// or the cause of ctx.
+// Until calls check until it reports done. Between calls it waits for an event on the channel that check
+// returned, and passes the event to the next call. If the channel is nil, it calls check again immediately.
+// It retries while no server is reachable. If try is set, it fails with [ErrBusy] instead of waiting for an
+// event. Any other error comes from check or the watch, or from ctx.
 func Until(ctx context.Context, try bool, look func(context.Context, ops.Event) (there bool, change <-chan ops.Event, err error)) error {
 	var last ops.Event
 	for {

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// FaultTime is the time from the start of a run in which faults begin.
+// FaultTime is the initial period of a run during which faults may begin.
 const FaultTime = 15 * time.Second
 
-// fault is what happens to a request.
+// fault is a failure injected into a request.
 type fault string
 
 const (
@@ -27,15 +27,16 @@ const (
 // maxFaultsAtRequests limits the faults of one process, so that it gets some work done.
 const maxFaultsAtRequests = 3
 
-// faultDuration returns a time that a client hardly notices, that exceeds its patience with one request, or that
-// exceeds its session.
+// faultDuration returns a random duration that ranges from barely noticeable, through longer than a request
+// timeout, to longer than the session timeout.
 func faultDuration(r *rand.Rand) time.Duration {
 	limits := []time.Duration{50 * time.Millisecond, time.Second, 4 * time.Second, SessionTimeout, 2 * SessionTimeout}
 	limit := limits[r.IntN(len(limits))]
 	return (limit/2 + time.Duration(r.Int64N(int64(limit/2)))).Round(time.Millisecond)
 }
 
-// chooseFault decides about a request. Writes get more faults than reads, since their outcome matters.
+// chooseFault picks the fault, if any, to inject into a request. Writes fail more often than reads, since
+// their outcome matters.
 func (l *link) chooseFault(write bool) (fault, time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -51,7 +52,7 @@ func (l *link) chooseFault(write bool) (fault, time.Duration) {
 	return kinds[l.faults.IntN(len(kinds))], faultDuration(l.faults)
 }
 
-// scheduleFaults starts the faults that need no request, and so also hit clients that only wait.
+// scheduleFaults schedules the faults that are not triggered by a request, and so also affect idle clients.
 func (w *World) scheduleFaults() {
 	for range w.Rand.IntN(4) {
 		at, d, kind, victim := w.Duration(FaultTime), faultDuration(w.Rand), w.Rand.IntN(6), w.Rand.Int()
@@ -77,19 +78,19 @@ func (w *World) scheduleFaults() {
 	}
 }
 
-// Stall holds all that the process sends and receives for a time.
+// Stall delays all of the process's traffic for d.
 func (p *Process) Stall(d time.Duration) {
 	p.Logf("FAULT stalls for %v", d)
 	p.link.stall(d)
 }
 
-// Disconnect keeps the process from the server for a time.
+// Disconnect cuts the process off from the server for d.
 func (p *Process) Disconnect(d time.Duration) {
 	p.Logf("FAULT is cut off for %v", d)
 	p.link.cut(d)
 }
 
-// Expire ends the session of the process before its time, as an operator can. No lease protects against that.
+// Expire forcibly expires the process's session, as an operator can. A lease does not protect against this.
 func (p *Process) Expire(ctx context.Context) {
 	if c := p.conn.Load(); c != nil {
 		p.Logf("FAULT its session is expired")
@@ -98,13 +99,13 @@ func (p *Process) Expire(ctx context.Context) {
 	}
 }
 
-// Expired reports whether [Process.Expire] has ended a session.
+// Expired reports whether [Process.Expire] has expired the session c.
 func (w *World) Expired(c *ops.Conn) bool {
 	_, found := w.expired.Load(c)
 	return found
 }
 
-// MayDeny takes some permissions on one of the znodes away for a while, in a quarter of the runs.
+// MayDeny temporarily revokes one permission on one of the znodes, in a quarter of the runs.
 func (w *World) MayDeny(paths ...string) {
 	if !w.Chance(0.25) {
 		return
@@ -121,8 +122,8 @@ func (w *World) MayDeny(paths ...string) {
 	})
 }
 
-// AwaitQuiet returns at a moment when no client is between a read and the write that rests on it. A transaction
-// cannot compare a czxid, so no client can notice that a znode is deleted and created again within that round trip.
+// AwaitQuiet blocks until no client is between a read and a write that depends on it. A transaction cannot
+// compare a czxid, so clients cannot detect a znode that is deleted and recreated within that round trip.
 func (w *World) AwaitQuiet(ctx context.Context) {
 	busy := func(p *Process) bool {
 		return slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {

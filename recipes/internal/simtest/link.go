@@ -15,13 +15,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The time that a packet takes.
+// The range of one-way packet latency.
 const (
 	minLatency = 200 * time.Microsecond
 	maxLatency = 2 * time.Millisecond
 )
 
-// A client that sends more than spinRequests within spinTime has a loop without a pause.
+// A client that sends more than spinRequests requests within spinTime is in a busy loop.
 const (
 	spinRequests = 1000
 	spinTime     = 4 * time.Second
@@ -35,13 +35,13 @@ type link struct {
 
 	mu           sync.Mutex
 	delays       *rand.Rand
-	faults       *rand.Rand // apart from delays, so that a ping more or less does not change the faults
+	faults       *rand.Rand // separate from delays, so that an extra ping does not change the faults
 	faultsLeft   int
 	connections  []*connection
 	stalledUntil time.Time
 	downUntil    time.Time
 	dialled      time.Time
-	requestTimes []time.Time // within spinTime
+	requestTimes []time.Time // times of the requests within the last spinTime
 }
 
 // connection is a connection on a link.
@@ -103,7 +103,7 @@ func (l *link) stall(d time.Duration) {
 	}
 }
 
-// cut ends all connections after the packets that are on their way, and refuses new ones for a time.
+// cut closes all connections once their in-flight packets are delivered, and refuses new connections for d.
 func (l *link) cut(d time.Duration) {
 	l.mu.Lock()
 	if until := time.Now().Add(d); until.After(l.downUntil) {
@@ -122,7 +122,7 @@ func (c *connection) sendReply(frame []byte) {
 }
 
 func (c *connection) sendRequest(frame []byte) {
-	if !c.greeted || int32At(frame, 4) < 0 { // the handshake, pings, identities and watches
+	if !c.greeted || int32At(frame, 4) < 0 { // the handshake, pings, auth and setWatches packets
 		c.greeted = true
 		c.requests.send(frame, false)
 		return
@@ -152,7 +152,7 @@ func (c *connection) sendRequest(frame []byte) {
 	}
 }
 
-// countRequest fails the run if the process has a loop without a pause.
+// countRequest fails the run if the process is in a busy loop.
 func (l *link) countRequest(what string) {
 	l.mu.Lock()
 	l.requestTimes = append(l.requestTimes, time.Now())

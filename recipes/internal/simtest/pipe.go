@@ -9,22 +9,22 @@ import (
 	"time"
 )
 
-// packet is data on its way, or the end of the stream.
+// packet is data in flight, or the end of the stream.
 type packet struct {
-	data    []byte // nil is the end
+	data    []byte // nil means EOF
 	arrival time.Time
-	urgent  bool // a write, or a reply on which a write may rest: see [World.AwaitQuiet]
+	urgent  bool // a write, or a reply that a write may depend on; see [World.AwaitQuiet]
 }
 
 // pipe is one direction of a connection. Writing never blocks.
 type pipe struct {
 	link *link
-	lag  time.Duration // after the end of a stall, so that no two pipes continue at the same moment
+	lag  time.Duration // extra delay after a stall, so that no two pipes resume at the same instant
 
 	mu       sync.Mutex
 	packets  []packet
-	ended    bool // the end is among the packets
-	closed   bool // by the reader
+	ended    bool // EOF has been queued
+	closed   bool // the reader has closed the pipe
 	deadline time.Time
 	changed  chan struct{}
 }
@@ -44,7 +44,7 @@ func (p *pipe) change(f func()) {
 	}
 }
 
-// send adds a packet after all others. Nothing arrives after the end.
+// send queues a packet. Packets sent after EOF are dropped.
 func (p *pipe) send(data []byte, urgent bool) {
 	latency := p.link.latency()
 	p.change(func() {
@@ -68,7 +68,8 @@ func (p *pipe) carriesUrgent() bool {
 	return slices.ContainsFunc(p.packets, func(k packet) bool { return k.urgent })
 }
 
-// postpone lets no packet arrive before until. They keep their order, and arrive at different moments.
+// postpone delays all packets past the given time, preserving their order and keeping their arrival times
+// distinct.
 func (p *pipe) postpone(until time.Time) {
 	for i := range p.packets {
 		if until = until.Add(p.lag); p.packets[i].arrival.Before(until) {
@@ -96,7 +97,8 @@ func (p *pipe) Read(b []byte) (int, error) {
 	}
 }
 
-// poll reads what has arrived. If that is nothing, it returns when to try again; zero is after the next change.
+// poll reads any data that has arrived. If there is none, it returns the time at which to poll again, or the
+// zero time to wait for p.changed.
 func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	stallEnd := p.link.stallEnd()
 	p.mu.Lock()
@@ -169,7 +171,7 @@ func (s *socket) SetWriteDeadline(time.Time) error { return nil }
 func (s *socket) LocalAddr() net.Addr              { return loopback }
 func (s *socket) RemoteAddr() net.Addr             { return loopback }
 
-// listener passes the server its ends of new connections.
+// listener is a net.Listener that accepts simulated connections.
 type listener struct {
 	sockets chan net.Conn
 	closed  chan struct{}

@@ -12,21 +12,21 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// SessionTimeout is that of all processes.
+// SessionTimeout is the session timeout of every simulated process.
 const SessionTimeout = 10 * time.Second
 
-// Dice makes the choices of a run. One goroutine may use it.
+// Dice makes seeded random choices. It is not safe for concurrent use.
 type Dice struct{ Rand *rand.Rand }
 
 // Chance returns true with the probability p.
 func (d Dice) Chance(p float64) bool { return d.Rand.Float64() < p }
 
-// Duration returns a time below limit.
+// Duration returns a random duration in [0, limit).
 func (d Dice) Duration(limit time.Duration) time.Duration {
 	return time.Duration(d.Rand.Int64N(int64(limit)))
 }
 
-// Between returns a number from least to most.
+// Between returns a random number in [least, most].
 func (d Dice) Between(least, most int) int { return least + d.Rand.IntN(most-least+1) }
 
 // Process is a simulated program with a link of its own to the server.
@@ -58,7 +58,7 @@ func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
 	return c, err
 }
 
-// Once calls f with a new session, as a command does that does not wait.
+// Once calls f with a new session, like a one-shot zooctl command.
 func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
 	c, err := p.Dial(ctx)
 	if err != nil {
@@ -71,7 +71,8 @@ func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
 	return err
 }
 
-// Persist calls f with a new session, and again whenever the session has expired, as a command does that waits.
+// RetryOnExpiry calls f with a new session, and again whenever the session expires, like a long-running
+// zooctl command.
 func (p *Process) Persist(ctx context.Context, f func(*ops.Conn) error) error {
 	for {
 		if err := p.Once(ctx, f); !errors.Is(err, ops.ErrSessionExpired) || ctx.Err() != nil {
@@ -86,7 +87,8 @@ func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
 	}
 }
 
-// Waits reports whether the process is connected, has had replies to all its requests, and has sent none for a while.
+// IsIdle reports whether the process is connected, has received all replies, and has sent no request for a
+// while.
 func (p *Process) Waits() bool {
 	c := p.conn.Load()
 	if c == nil || !c.Connected() || time.Since(p.link.stallEnd()) < time.Second {

@@ -25,7 +25,8 @@ const (
 // maxFailures is the number of failed seeds after which a scenario stops.
 const maxFailures = 3
 
-// realTimeLimit ends a run in which a loop neither pauses nor sends a request: simulated time stands still then.
+// realTimeLimit aborts a run that is stuck in a loop that neither sleeps nor sends a request. Simulated time
+// does not advance in such a loop.
 const realTimeLimit = 5 * time.Minute
 
 var install = sync.OnceFunc(func() {
@@ -34,8 +35,8 @@ var install = sync.OnceFunc(func() {
 	session.SimulatedAwake = func() time.Duration { return time.Since(epoch) }
 })
 
-// Scenario starts the processes of a run, and checks promises. The run ends when it has returned and all clients
-// have finished.
+// Scenario starts the processes of a run and checks the recipe's guarantees. The run ends when the function
+// has returned and all clients have finished.
 type Scenario func(ctx context.Context, w *World)
 
 // Run runs a scenario with SIM_SEEDS seeds, beginning with SIM_SEED. With SIM_SEED alone it runs that seed, and a
@@ -79,7 +80,7 @@ func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
 // runSeed returns the failure of a run with its history, or "".
 func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report string) {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep those of all seeds until the end
+	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep every seed's directory until the test ends
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,23 +18,24 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// patience is how long clients have to finish, from the start of a run. The last fault ends long before.
+// finishTimeout is the simulated time that a client has to finish. The last fault ends long before it
+// elapses.
 const patience = 3 * time.Minute
 
 // World is one run: a server, its clients, and their faults.
 type World struct {
 	Dice
-	// Operator is a session that has all permissions, meets no fault, and whose requests take no time.
+	// Operator is a superuser session with no faults and no latency.
 	Operator *ops.Conn
 
-	ctx         context.Context // ends with the run, or at its first failure
+	ctx         context.Context // canceled at the end of the run or on its first failure
 	stop        context.CancelFunc
 	began       time.Time
-	verbose     bool // the history has the reads, too
+	verbose     bool // also log reads in the history
 	faultChance float64
 	server      *server.Server
 	listener    *listener
-	expired     sync.Map // of *ops.Conn
+	expired     sync.Map // the set of *ops.Conn expired by Process.Expire
 	clients     sync.WaitGroup
 	background  sync.WaitGroup
 	checks      sync.Mutex
@@ -46,7 +47,8 @@ type World struct {
 	failure   string
 }
 
-// links has the link of every address. No address is used twice, because package ops remembers failures by address.
+// links maps each simulated address to its link. Addresses are never reused, because package ops remembers
+// failures by address.
 var (
 	links       sync.Map
 	lastAddress atomic.Uint32
@@ -88,14 +90,14 @@ func (w *World) start(dir string) (err error) {
 	return err
 }
 
-// end ends all processes and the server.
+// shutdown stops all processes and the server.
 func (w *World) end() error {
 	w.stop()
 	w.clients.Wait()
 	w.background.Wait()
 	_ = w.Operator.Close() // the server stops anyway
 	err := w.server.Stop()
-	time.Sleep(time.Minute) // closed sessions end their goroutines a little later
+	time.Sleep(time.Minute) // let the goroutines of closed sessions exit
 	for _, addr := range w.addrs {
 		links.Delete(addr)
 	}
@@ -114,7 +116,7 @@ func (w *World) Logf(format string, args ...any) {
 	}
 }
 
-// Failf ends the run because a promise is broken. It does nothing after the end.
+// Failf aborts the run because a guarantee was violated. It does nothing if the run is already over.
 func (w *World) Failf(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -124,14 +126,14 @@ func (w *World) Failf(format string, args ...any) {
 	}
 }
 
-// Must fails the run if the operator has got an error.
+// Must fails the run if err, the result of an operator request, is not nil.
 func (w *World) Must(err error) {
 	if err != nil {
 		w.Failf("the operator fails: %v", err)
 	}
 }
 
-// Check calls f while no other such call runs. Processes use it for the state that their checks share.
+// Check calls f under a mutex that protects the state shared by the scenario's assertions.
 func (w *World) Check(f func()) {
 	w.checks.Lock()
 	defer w.checks.Unlock()
@@ -161,7 +163,7 @@ func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f
 	return p
 }
 
-// Client starts a process after some time. It must end by itself once the faults are over.
+// Client starts a process after a delay. The process must finish by itself once the faults are over.
 func (w *World) Client(name string, after time.Duration, f func(context.Context, *Process)) *Process {
 	return w.spawn(&w.clients, name, after, func(ctx context.Context, p *Process) {
 		limit := time.AfterFunc(patience, func() { w.Failf("%s neither continues nor fails, although the faults are over", name) })
@@ -175,7 +177,7 @@ func (w *World) Service(name string, after time.Duration, f func(context.Context
 	return w.spawn(&w.background, name, after, f)
 }
 
-// Operate calls f after some time. It is for the work of the operator.
+// Operate runs the operator action f after a delay.
 func (w *World) Operate(after time.Duration, f func(context.Context)) {
 	w.clients.Go(func() {
 		if await.Pause(w.ctx, after) {
@@ -187,7 +189,8 @@ func (w *World) Operate(after time.Duration, f func(context.Context)) {
 // Wait returns when all clients and the operator have finished.
 func (w *World) Wait() { w.clients.Wait() }
 
-// Eventually waits until unmet returns "". If the faults are long over before, its text is the failure.
+// Eventually polls until unmet returns "". After finishTimeout, it fails the run with the text that unmet
+// returned.
 func (w *World) Eventually(unmet func() string) {
 	for limit := time.Now().Add(patience); ; {
 		text := unmet()
@@ -200,7 +203,7 @@ func (w *World) Eventually(unmet func() string) {
 	}
 }
 
-// Outlast returns when all faults are over, and all sessions that they have ended are gone.
+// AwaitFaultsOver blocks until all faults are over and the sessions that they broke have expired.
 func (w *World) Outlast() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
 
 // shortHistory is the number of lines that a failure prints besides the earlier faults.

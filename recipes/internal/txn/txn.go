@@ -1,5 +1,5 @@
-// Package txn has short forms of the operations with which queues and pools move items. Those
-// transactions depend on the existence of znodes, not on their versions.
+// Package txn provides shorthand for the transaction operations that queues and pools use to move items.
+// These transactions are conditional on the existence of znodes, not on their versions.
 package txn
 
 import (
@@ -12,7 +12,7 @@ func Create(path string, data []byte) wire.MultiOp {
 	return ops.CreateOp(path, data, ops.CreateOptions{})
 }
 
-// Ephemeral creates a znode that ends with the session.
+// Ephemeral creates an ephemeral znode.
 func Ephemeral(path string, data []byte) wire.MultiOp {
 	return ops.CreateOp(path, data, ops.CreateOptions{Ephemeral: true})
 }
