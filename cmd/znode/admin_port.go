@@ -22,7 +22,7 @@ func (p *adminPort) flag(cmd *cobra.Command) {
 func (p *adminPort) Set(s string) error {
 	n, err := strconv.ParseUint(s, 10, 16)
 	if err != nil || n == 0 {
-		return errors.New("no port")
+		return errors.New("not a port number between 1 and 65535")
 	}
 	*p = adminPort(n)
 	return nil

@@ -151,7 +151,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 		return err
 	}
 	if code != 0 {
-		a.Notice(fmt.Sprintf("edit %s: the editor ended with %d; the znode is unchanged", path, code))
+		a.Notice(fmt.Sprintf("edit %s: the editor exited with code %d; the znode is unchanged", path, code))
 		return cli.Exit(code)
 	}
 	text, err := os.ReadFile(file)

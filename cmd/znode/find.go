@@ -67,9 +67,9 @@ CMD fails, and exits with the last failure's status.`,
 			case w.delete && argv != nil:
 				return cli.UsageErrorf(cmd, "--delete and a command exclude each other")
 			case w.dryRun && !w.delete:
-				return cli.UsageErrorf(cmd, "--dry-run goes with --delete")
+				return cli.UsageErrorf(cmd, "--dry-run requires --delete")
 			case w.limit < 0 || (w.limit > 0 && w.delete):
-				return cli.UsageErrorf(cmd, "--limit is a number of znodes, and does not go with --delete")
+				return cli.UsageErrorf(cmd, "--limit must not be negative and cannot be used with --delete")
 			case w.print0 && (w.delete || w.long || argv != nil || a.Output == "json" || a.Output == "yaml"):
 				return cli.UsageErrorf(cmd, "--print0 prints only paths: it excludes -l, -o, --delete and a command")
 			case w.delete:

@@ -101,7 +101,7 @@ func (g *grepFlags) compile(cmd *cobra.Command, text string) (*grep.Matcher, err
 	case g.pathsOnly && g.without:
 		return nil, cli.UsageErrorf(cmd, "-l and -L exclude each other")
 	case cmd.Flags().Changed("max-count") && g.MaxCount < 1:
-		return nil, cli.UsageErrorf(cmd, "-m is a number of lines, at least 1")
+		return nil, cli.UsageErrorf(cmd, "-m must be at least 1")
 	case g.fixed:
 		g.Syntax = grep.Fixed
 	case g.extended:

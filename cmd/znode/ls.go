@@ -60,9 +60,9 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 			case !known:
 				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", l.order, orderNames())
 			case l.limit < 0:
-				return cli.UsageErrorf(cmd, "--limit: a number is negative")
+				return cli.UsageErrorf(cmd, "--limit must not be negative")
 			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):
-				return cli.UsageErrorf(cmd, "--depth is a number of levels, at least 1, and goes with -R")
+				return cli.UsageErrorf(cmd, "--depth must be at least 1 and requires -R")
 			}
 			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures

@@ -44,7 +44,7 @@ func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return asAWhole(found, func(all []ops.Entry) error {
 		if len(all) > maxMarked {
-			a.Notice("the list is too long for marks; -l shows children and owners")
+			a.Notice("the list is too long to show the / and * indicators; -l shows children and owners")
 			return nil
 		}
 		return addStats(ctx, conn, all)

@@ -52,7 +52,7 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 		for _, f := range quotaLimits {
 			some = some || cmd.Flags().Changed(f.name)
 			if *f.of(&limits) < -1 {
-				return cli.UsageErrorf(cmd, "--%s: a number is negative", f.name)
+				return cli.UsageErrorf(cmd, "--%s must not be negative", f.name)
 			}
 		}
 		if !some {

@@ -37,7 +37,7 @@ func (r *reactFlags) validate(cmd *cobra.Command, argv []string) error {
 	case argv == nil && (chosen > 0 || f.Changed("retry")):
 		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry are for a command after --")
 	case r.Retry < 0:
-		return cli.UsageErrorf(cmd, "--retry: a number is negative")
+		return cli.UsageErrorf(cmd, "--retry must not be negative")
 	case r.skip:
 		r.Busy = react.Skip
 	case r.restart:

@@ -36,9 +36,9 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, goes with
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case opts.Recursive && opts.Version != ops.Any:
-				return cli.UsageErrorf(cmd, "-v says the version of one znode, -r removes many")
+				return cli.UsageErrorf(cmd, "-v applies to a single znode and cannot be used with -r")
 			case cmd.Flags().Changed("rate") && (opts.Rate <= 0 || !opts.Recursive):
-				return cli.UsageErrorf(cmd, "--rate is a number of znodes, at least 1, and goes with -r")
+				return cli.UsageErrorf(cmd, "--rate must be at least 1 and requires -r")
 			}
 			g, err := a.OpenGate(cmd)
 			if err != nil {

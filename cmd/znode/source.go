@@ -30,7 +30,7 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	if mayBeSameTree(recorded, source) {
 		return false
 	}
-	a.Warn(fmt.Sprintf("%s was written from %s, and this line reads %s: check the servers and the chroot", file, recorded, source))
+	a.Warn(fmt.Sprintf("%s was written from %s, but this command reads %s: check the servers and the chroot", file, recorded, source))
 	return true
 }
 
@@ -55,7 +55,7 @@ func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (s
 	if recorded := mirror.SourceOf(from.Path, to.Path); recorded != "" {
 		warnOfOtherSource(a, to.Path, recorded, source)
 	} else if was := earlier.Chroot(); was != strings.TrimSuffix(chroot, "/") && earlier.Origin() == from.Path {
-		a.Warn(fmt.Sprintf("%s records the chroot %s, and this line reads %s: check the chroot", to.Path, cmp.Or(was, "none"), source))
+		a.Warn(fmt.Sprintf("%s records the chroot %s, but this command reads %s: check the chroot", to.Path, cmp.Or(was, "none"), source))
 	}
 	return source, nil
 }

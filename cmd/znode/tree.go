@@ -52,7 +52,7 @@ JSON has the same shape, with whole values.`,
 		Annotations: spec.Reads(spec.Znode.Optional(), spec.Like("tree")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if opts.Depth < 0 {
-				return cli.UsageErrorf(cmd, "--depth: a number is negative")
+				return cli.UsageErrorf(cmd, "--depth must not be negative")
 			}
 			opts.Stat, opts.HideKeepers = opts.Stat || opts.withUnits, true
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {

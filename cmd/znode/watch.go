@@ -108,9 +108,9 @@ func (w *watchFlags) parseAndValidate(cmd *cobra.Command, args []string) (paths,
 	case len(paths) == 0:
 		return nil, nil, cli.UsageErrorf(cmd, "an argument is missing: want PATH…")
 	case f.Changed("state") && w.state == "":
-		return nil, nil, cli.UsageErrorf(cmd, "--state names no file")
+		return nil, nil, cli.UsageErrorf(cmd, "--state requires a file name")
 	case w.limits.Count < 0:
-		return nil, nil, cli.UsageErrorf(cmd, "--count: a number is negative")
+		return nil, nil, cli.UsageErrorf(cmd, "--count must not be negative")
 	}
 	if word := commandAmong(paths); word != "" && argv == nil {
 		znode := "./" + word

@@ -170,7 +170,7 @@ func (i *importer) plan(ctx context.Context) error {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstOpen)
 	}
 	if len(lacking) > 0 {
-		i.warn("the source lacks %s, which its writer could not read or has left out: nothing is compared or changed there", someOf(lacking))
+		i.warn("the source lacks %s, which the export could not read or excluded: nothing is compared or changed there", someOf(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err
@@ -214,7 +214,7 @@ func (p positions) find(path string) (at int, ok bool) {
 // that the new ACLs let this session write it.
 func (i *importer) checkPlacement(ctx context.Context, known positions, n entry, t *task) error {
 	if _, twice := known.find(n.Path); twice {
-		return fmt.Errorf("%w: %s is in it twice", ErrFormat, n.Path)
+		return fmt.Errorf("%w: %s appears twice", ErrFormat, n.Path)
 	}
 	known.of[maphash.String(known.seed, n.Path)] = n.at
 	if err := checkSize(len(n.Data), i.c.MaxBuffer()); err != nil && (t.action == Create || t.data) {
@@ -231,7 +231,7 @@ func (i *importer) checkPlacement(ctx context.Context, known positions, n entry,
 	}
 	parent, ok := known.find(ops.Parent(n.Path))
 	if !ok {
-		return fmt.Errorf("%w: the parent of %s is not before it", ErrFormat, n.Path)
+		return fmt.Errorf("%w: the parent of %s must appear before it", ErrFormat, n.Path)
 	}
 	if t.action == Create && i.todo[parent].lacks&wire.PermCreate != 0 {
 		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: fmt.Errorf("%w to create its children", ErrLockedOut)}

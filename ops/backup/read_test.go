@@ -59,10 +59,10 @@ func TestFileThatAnEditorHasChangedIsRead(t *testing.T) {
 
 func TestFileThatIsNoExportIsRefused(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
-		{"", "not an export: it does not begin with a format"},
-		{"replicas: 3\n", "not an export: it does not begin with a format"},
-		{`{"replicas":3}`, "not an export: it does not begin with a format"},
-		{"hello\n", "not an export: it does not begin with a format"},
+		{"", "not an export: the format header is missing"},
+		{"replicas: 3\n", "not an export: the format header is missing"},
+		{`{"replicas":3}`, "not an export: the format header is missing"},
+		{"hello\n", "not an export: the format header is missing"},
 		{strings.Replace(written, "two", "na\xefve", 1), "line 8: is not UTF-8: if it was saved as Windows-1252"},
 		{"format: zooctl-export/2\nroot: /\nnew: 1\n", "not an export that this program can read: it has format 2, and this program knows 1; use a newer zooctl"},
 		{written[:len(written)-22], "in record 4, after /a/b: the path is missing, or the file was cut off here"},
@@ -72,7 +72,7 @@ func TestFileThatIsNoExportIsRefused(t *testing.T) {
 		{strings.Replace(written, "/a/b", "/b", 1), "in record 3, after /a: /b is not below /a, the root of the file"},
 		{strings.Replace(written, "/a/b", "/a//b", 1), `in record 3, after /a: path "/a//b": bad path: it has an empty part`},
 		{strings.Replace(written, "anyone:r", "", 1), `in record 3, after /a: invalid ACL: "world:": want world:anyone:PERMISSIONS`},
-		{"\xff\xfe" + "f\x00o\x00", "not an export: it does not begin with a format"},
+		{"\xff\xfe" + "f\x00o\x00", "not an export: the format header is missing"},
 	} {
 		_, err := read(test.file)
 		if !errors.Is(err, backup.ErrFormat) || !strings.HasPrefix(err.Error(), test.want) {

@@ -139,7 +139,7 @@ func (r *record) node(maxValue int) (Node, error) {
 
 func checkSize(size, limit int) error {
 	if size > limit {
-		return fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, size, limit)
+		return fmt.Errorf("%w: it has %d bytes, and the request limit is %d", ops.ErrTooLarge, size, limit)
 	}
 	return nil
 }
@@ -152,7 +152,7 @@ func (r *record) checkHeader(badField error) error {
 	n, err := strconv.Atoi(version)
 	switch {
 	case !ok || err != nil:
-		return fmt.Errorf("%w: it does not begin with a format", ErrFormat)
+		return fmt.Errorf("%w: the format header is missing", ErrFormat)
 	case n > formatVersion:
 		return fmt.Errorf("%w that this program can read: it has format %d, and this program knows %d; use a newer zooctl", ErrFormat, n, formatVersion)
 	case badField != nil:

@@ -217,7 +217,7 @@ func readLines[T any](top *os.Root, name, example string, add func(T) error) err
 			return nil
 		}
 		if err != nil {
-			return &Error{name, fmt.Errorf("line %d is no JSON like %s: %w", number, example, err)}
+			return &Error{name, fmt.Errorf("line %d must be a JSON object such as %s: %w", number, example, err)}
 		}
 		if err := add(line); err != nil {
 			return &Error{name, fmt.Errorf("line %d: %w", number, err)}

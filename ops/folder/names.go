@@ -123,7 +123,7 @@ func (l *lists) znodeOf(file string) (string, error) {
 		return name, nil
 	}
 	if strings.Contains(file, shortMark) {
-		return "", fmt.Errorf("it is shortened, and %s lacks the full name", Metadata)
+		return "", fmt.Errorf("the file name is shortened, and %s lacks the full name", Metadata)
 	}
 	return znodeOf(file)
 }
@@ -132,10 +132,10 @@ func (l *lists) znodeOf(file string) (string, error) {
 func znodeOf(file string) (string, error) {
 	name, err := url.PathUnescape(file)
 	if err != nil {
-		return "", fmt.Errorf(`"%%" in a name is written "%%25"`)
+		return "", fmt.Errorf(`"%%" in a file name must be escaped as "%%25"`)
 	}
 	if strings.Contains(name, "/") {
-		return "", fmt.Errorf("no znode has a %q in its name", "/")
+		return "", fmt.Errorf("a znode name cannot contain %q", "/")
 	}
 	return name, ops.CheckPath("/" + name)
 }

@@ -240,12 +240,12 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 			f.ignore(e.name)
 			continue
 		case file.Type()&fs.ModeSymlink != 0:
-			return nil, "", &Error{e.name, errors.New("a symbolic link stands for no znode: put a copy of the file there")}
+			return nil, "", &Error{e.name, errors.New("symbolic links are not supported: replace the link with a copy of the file")}
 		case !e.file && !file.IsDir():
 			return nil, "", &Error{e.name, errors.New("it is neither a file nor a directory")}
 		}
 		if e.znode, err = f.lists.znodeOf(file.Name()); err != nil {
-			return nil, "", &Error{e.name, fmt.Errorf("ZooKeeper takes no znode of this name: %w", err)}
+			return nil, "", &Error{e.name, fmt.Errorf("invalid znode name: %w", err)}
 		}
 		if f.Leftover != nil && e.file && isLeftover(file.Name()) {
 			f.Leftover(e.name)
@@ -255,7 +255,7 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 	slices.SortFunc(list, byZnode)
 	for i := 1; i < len(list); i++ {
 		if list[i].znode == list[i-1].znode {
-			return nil, "", &Error{list[i].name, fmt.Errorf("%s stands for the same znode", list[i-1].name)}
+			return nil, "", &Error{list[i].name, fmt.Errorf("%s maps to the same znode", list[i-1].name)}
 		}
 	}
 	return list, value, nil
@@ -283,7 +283,7 @@ func (f *Folder) read(name string) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is not a file")
 	case info.Size() > int64(limit):
-		return nil, fmt.Errorf("%w: it has %d bytes, and a request has %d", ops.ErrTooLarge, info.Size(), limit)
+		return nil, fmt.Errorf("%w: it has %d bytes, and the request limit is %d", ops.ErrTooLarge, info.Size(), limit)
 	}
 	return dir.ReadFile(base)
 }

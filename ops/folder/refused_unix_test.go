@@ -13,23 +13,23 @@ import (
 
 func TestFilesThatStandForNoZnodeAreRefused(t *testing.T) {
 	for want, create := range map[string]func(dir string) error{
-		"sub/link: a symbolic link stands for no znode: put a copy of the file there": func(dir string) error {
+		"sub/link: symbolic links are not supported: replace the link with a copy of the file": func(dir string) error {
 			return os.Symlink("../a", filepath.Join(dir, "sub", "link"))
 		},
-		"dirlink: a symbolic link stands for no znode: put a copy of the file there": func(dir string) error { return os.Symlink("/", filepath.Join(dir, "dirlink")) },
+		"dirlink: symbolic links are not supported: replace the link with a copy of the file": func(dir string) error { return os.Symlink("/", filepath.Join(dir, "dirlink")) },
 		"sub/.value: it is not a file":               func(dir string) error { return os.Symlink("../a", filepath.Join(dir, "sub", ".value")) },
 		"fifo: it is neither a file nor a directory": func(dir string) error { return syscall.Mkfifo(filepath.Join(dir, "fifo"), 0o600) },
-		`100%: ZooKeeper takes no znode of this name: "%" in a name is written "%25"`: func(dir string) error {
+		`100%: invalid znode name: "%" in a file name must be escaped as "%25"`: func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "100%"), nil, 0o600)
 		},
-		"b\n: ZooKeeper takes no znode of this name: bad path: it has the character U+000A, which ZooKeeper refuses": func(dir string) error {
+		"b\n: invalid znode name: bad path: it has the character U+000A, which ZooKeeper refuses": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "b\n"), nil, 0o600)
 		},
-		"caf\xe9: ZooKeeper takes no znode of this name: bad path: it is not UTF-8": func(dir string) error {
+		"caf\xe9: invalid znode name: bad path: it is not UTF-8": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "caf\xe9"), nil, 0o600)
 		},
-		"a: %61 stands for the same znode": func(dir string) error { return os.WriteFile(filepath.Join(dir, "%61"), nil, 0o600) },
-		"big: value is too large: it has 1048577 bytes, and a request has 1048575": func(dir string) error {
+		"a: %61 maps to the same znode": func(dir string) error { return os.WriteFile(filepath.Join(dir, "%61"), nil, 0o600) },
+		"big: value is too large: it has 1048577 bytes, and the request limit is 1048575": func(dir string) error {
 			return os.WriteFile(filepath.Join(dir, "big"), make([]byte, ops.MaxRequest+2), 0o600)
 		},
 	} {

@@ -58,7 +58,7 @@ func IsReference(text string) bool {
 // plaintext password.
 type PasswordError struct{ User string }
 
-func (*PasswordError) Error() string { return "a password has no place on a command line" }
+func (*PasswordError) Error() string { return "passwords are not accepted on the command line" }
 
 // Hint lists the accepted ways to supply a password.
 func (e *PasswordError) Hint() string {

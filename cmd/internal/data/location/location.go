@@ -105,8 +105,8 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 			return nil, nil, explain(err)
 		}
 		f.MaxValue = maxValue
-		f.Ignored = e.noticeOnce(name, `is left out: a name that begins with a dot stands for no znode; with "%2E" instead of the dot it does`)
-		f.Leftover = e.noticeOnce(name, "looks like an editor's backup, and counts as a znode: delete the file if it is none")
+		f.Ignored = e.noticeOnce(name, `is left out: dotfiles are not imported; replace the dot with "%2E" to include the file`)
+		f.Leftover = e.noticeOnce(name, "looks like an editor's backup, but is treated as a znode: delete the file if that is not intended")
 		t := backup.OpenFolder(f, cmp.Or(root, f.Origin(), fallback))
 		t.Explain = explain
 		return t, f.Close, nil

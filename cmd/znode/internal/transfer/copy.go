@@ -112,7 +112,7 @@ func describe(s location.Side) string {
 func checkWritable(s location.Side) error {
 	switch {
 	case s.Disk != "":
-		return s.UsageErrorf("a data directory is only read: %s", copyFromDisk.With(s.Disk))
+		return s.UsageErrorf("cannot modify a data directory: %s", copyFromDisk.With(s.Disk))
 	case s.Znode:
 		return s.Ensemble.CheckGuards()
 	}

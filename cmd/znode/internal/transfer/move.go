@@ -130,7 +130,7 @@ func (m *move) end(err error) error {
 		return err
 	}
 	if m.record.lost {
-		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so the same line finishes it only while the source stays as it is")
+		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so repeating the command finishes the move only if the source has not changed")
 	}
 	hint := finishMove.With(moveArguments(m.from, m.to, m.opts))
 	if errors.Is(err, ops.ErrOutcomeUnknown) { // replace the default hint, which warns against retrying

@@ -70,7 +70,7 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO is the new path of the znode itself", stranger)
+	err = errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO must be the new path of the znode, not its parent", stranger)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 

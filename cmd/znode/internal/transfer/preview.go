@@ -71,7 +71,7 @@ func previewFolder(ctx context.Context, to location.Side, tree backup.Tree, over
 	if slices.Contains(changes, folder.Change{Action: "create", File: folder.Owner}) {
 		report(backup.Step{Action: backup.Create, Path: name})
 		files := slices.DeleteFunc(changes, func(c folder.Change) bool { return folder.IsRecord(c.File) })
-		to.Notice(fmt.Sprintf("%s stands for a new copy; files of znodes in it: %d", name, len(files)))
+		to.Notice(fmt.Sprintf("%s would be a new export directory; znode files in it: %d", name, len(files)))
 		return nil
 	}
 	report(backup.Step{Action: backup.Change, Path: name})
