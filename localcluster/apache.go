@@ -15,13 +15,13 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// apache is Apache ZooKeeper, run by the Java of this machine.
+// apache is the engine that runs Apache ZooKeeper on the locally installed Java.
 type apache struct{}
 
 func (apache) inheritsSockets() bool { return false }
 
 func (apache) checkLinkFaults() error {
-	// Not advice: it says which kinds of faults the engine has.
+	// Not advice: the message only lists the faults that the engine supports.
 	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 
@@ -79,9 +79,10 @@ func (apache) prepare(m member) error {
 	return nil
 }
 
-// isRelease34 reports whether a distribution is ZooKeeper 3.4, which takes no client address in a server's line.
+// isRelease34 reports whether a distribution is ZooKeeper 3.4, which does not accept a client address in a
+// server.N line.
 func isRelease34(dist string) bool {
-	cp, _ := classpath(dist)                                            // check has reported a failure
+	cp, _ := classpath(dist)                                            // check has already reported any error
 	found, _ := dirfiles.Match(filepath.Dir(cp), "zookeeper-3.4.*.jar") // likewise
 	return len(found) > 0
 }
@@ -98,10 +99,10 @@ log4j.appender.OUT.layout=org.apache.log4j.PatternLayout
 log4j.appender.OUT.layout.ConversionPattern=%d %-5p %c{1} %m%n
 `
 
-// command runs java directly: with the scripts of a distribution, a signal would only reach the shell. The
-// heap is the default of those scripts. The properties make containers and TTL znodes disappear as fast as on
-// the embedded engine, and make a server that missed the result of an election ask again within a second. By
-// default that pause doubles up to a minute.
+// command runs java directly, because with the distribution's scripts a signal would reach only the shell.
+// The heap size is the default of those scripts. The system properties remove container and TTL znodes as
+// quickly as the embedded engine does, and make a server that missed an election result retry within a
+// second. By default that backoff doubles up to a minute.
 func (apache) command(m member, _ []*os.File) (*exec.Cmd, []byte, error) {
 	java, err := javaPath()
 	if err != nil {
@@ -112,8 +113,8 @@ func (apache) command(m member, _ []*os.File) (*exec.Cmd, []byte, error) {
 		return nil, nil, err
 	}
 	cmd := exec.Command(java, "-Xmx1000m", "-Dznode.container.checkIntervalMs=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
-		"-Dzookeeper.jmx.log4j.disable=true",         // or 3.4 does not start with another logging library
-		"-cp", cp+string(os.PathListSeparator)+m.dir, // a JVM shares archived classes only from jars before any folder
+		"-Dzookeeper.jmx.log4j.disable=true",         // 3.4 needs this to start without log4j
+		"-cp", cp+string(os.PathListSeparator)+m.dir, // class data sharing covers only jars listed before any directory
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))
 	cmd.Dir = m.dir
 	return cmd, nil, nil
@@ -163,11 +164,11 @@ func classpath(dist string) (string, error) {
 		"and name its folder with --dist or ZOOKEEPER_HOME if it is elsewhere", ErrNotHere)
 }
 
-// jars returns the jars of the distribution in dir: a release as it is unpacked,
-// with its jars in lib, or nothing but a folder of jars.
+// jars returns the classpath entry for the distribution in dir, which is either an unpacked release with its
+// jars in lib or a plain directory of jars.
 func jars(dir string) (string, bool) {
 	for _, d := range []string{filepath.Join(dir, "lib"), dir} {
-		found, _ := dirfiles.Match(d, "zookeeper-[0-9]*.jar") // what cannot be read is no distribution
+		found, _ := dirfiles.Match(d, "zookeeper-[0-9]*.jar") // an unreadable directory counts as no match
 		if len(found) > 0 {
 			return filepath.Join(d, "*"), true // java expands the *
 		}

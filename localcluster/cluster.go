@@ -25,8 +25,8 @@ type Cluster struct {
 	owner *owner // set for a temporary cluster
 }
 
-// Up starts a cluster, or restarts it with its data, and returns when it is ready. already reports that it was
-// running.
+// Up creates a cluster, or restarts it with its existing data, and returns when it is ready. already reports
+// whether the cluster was already running.
 func Up(ctx context.Context, spec Spec) (status Status, already bool, err error) {
 	if err := supported(); err != nil {
 		return Status{}, false, err
@@ -42,7 +42,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	var st *Status
 	err = pollUntil(ctx, func() (bool, error) {
 		st, already, err = up(ctx, dir, spec)
-		if errors.Is(err, errHeld) { // another process starts or stops it
+		if errors.Is(err, errHeld) { // another process is starting or stopping the cluster
 			return false, nil
 		}
 		return true, err
@@ -124,8 +124,8 @@ func (s *Spec) state() state {
 	}
 }
 
-// Temporary starts a cluster that 'cluster ls' does not list. Down removes it with its files, and so does the
-// end of this process, even by SIGKILL.
+// Temporary starts a cluster that [List] does not report. The cluster and its files are removed by
+// [Cluster.Down] or when this process exits, even on SIGKILL.
 func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := supported(); err != nil {
 		return nil, Status{}, err
@@ -148,8 +148,8 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	return &Cluster{spec.Name, st.Dir, own}, *st, nil
 }
 
-// Attached starts a cluster that ends like a temporary one, with Down or with this process. Unlike a temporary
-// one it is listed, and other processes can open it by name.
+// Attached starts a cluster whose lifetime is tied to this process, as with [Temporary]. Unlike a temporary
+// cluster, it is reported by [List], and other processes can open it by name.
 func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := supported(); err != nil {
 		return nil, Status{}, err
@@ -205,7 +205,7 @@ func removeDetached() error {
 // UniqueName returns a name that no other cluster has.
 func UniqueName() string { return "run-" + strings.ToLower(rand.Text()[:10]) }
 
-// Folder returns the folder of the cluster, which is removed with its data.
+// Folder returns the cluster's state directory, which is removed together with its data.
 func (c *Cluster) Folder() string { return c.dir }
 
 // Open returns the cluster with that name, running or not, or ErrNoCluster.
@@ -223,8 +223,8 @@ func Open(name string) (*Cluster, error) {
 	return &Cluster{name: name, dir: dir}, nil
 }
 
-// List returns the clusters of this user by name, running or not. If the state of one cannot be read, its
-// Problem says why.
+// List returns the current user's clusters, running or not, sorted by name. If a cluster's state cannot be
+// read, [Status.Problem] gives the reason.
 func List(ctx context.Context) ([]Status, error) {
 	all, err := names()
 	if err != nil {
@@ -281,18 +281,18 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 	return down, nil
 }
 
-// Start starts stopped servers. It returns when they serve, or, without a quorum, when they run. [Selectors]
-// name the servers.
+// Start starts stopped servers. It waits until they serve requests or, if there is no quorum, until they are
+// running. See [Selectors] for the syntax of nodes.
 func (c *Cluster) Start(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "start", Nodes: nodes})
 }
 
-// Stop stops servers with SIGTERM and returns when they have ended.
+// Stop sends SIGTERM to servers and waits for them to exit.
 func (c *Cluster) Stop(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "stop", Nodes: nodes})
 }
 
-// Kill kills servers with SIGKILL and returns when they have ended.
+// Kill sends SIGKILL to servers and waits for them to exit.
 func (c *Cluster) Kill(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "kill", Nodes: nodes})
 }
@@ -308,11 +308,11 @@ func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error)
 	return *st, nil
 }
 
-// Down stops the cluster and removes its files, except the data if keepData is set. It returns when every
-// process has ended.
+// Down stops the cluster and removes its files, except for the data if keepData is set. It waits for every
+// process to exit.
 func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if c.owner != nil {
-		return errors.Join(c.owner.end(ctx), removeDir(c.dir)) // removeDir is for a killed supervisor
+		return errors.Join(c.owner.end(ctx), removeDir(c.dir)) // removeDir cleans up if the supervisor was killed
 	}
 	op := "down"
 	if keepData {
@@ -322,7 +322,7 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 		_, err := call(ctx, c.dir, request{Op: op})
 		if !errors.Is(err, ErrNotRunning) || keepData {
 			if errors.Is(err, ErrNotRunning) {
-				err = nil // it is not running
+				err = nil
 			}
 			return true, err
 		}

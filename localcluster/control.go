@@ -12,19 +12,19 @@ import (
 	"time"
 )
 
-// request is a request to a supervisor on its socket: one JSON value. The answer is one report. The connection
-// of a request that ends the cluster stays open until the supervisor has ended.
+// request is a JSON message sent to the supervisor's control socket. The response is one supervisorReport.
+// After a request that shuts the cluster down, the connection stays open until the supervisor exits.
 type request struct {
-	Op     string     `json:"op"` // see handle; keep is down with the data kept
+	Op     string     `json:"op"` // see handle; "keep" is "down" without removing the data
 	Nodes  []string   `json:"nodes,omitempty"`
-	Groups [][]string `json:"groups,omitempty"`  // partition
-	OneWay bool       `json:"one_way,omitempty"` // isolate, partition
+	Groups [][]string `json:"groups,omitempty"`  // for partition
+	OneWay bool       `json:"one_way,omitempty"` // for isolate and partition
 
-	Session int64         `json:"session,omitempty"` // expire, disconnect
-	Delay   time.Duration `json:"delay,omitempty"`   // latency
+	Session int64         `json:"session,omitempty"` // for expire and disconnect
+	Delay   time.Duration `json:"delay,omitempty"`   // for latency
 }
 
-// requestLimit limits a request, in bytes.
+// maxRequestSize is the size limit for a request, in bytes.
 const requestLimit = 64 << 10
 
 // answerAll accepts requests until the socket is closed.
@@ -34,7 +34,7 @@ func (s *supervisor) answerAll(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		go s.serveRequest(ctx, c) // ends with the request, or with the supervisor
+		go s.serveRequest(ctx, c) // returns after the request, or exits with the supervisor
 	}
 }
 
@@ -48,7 +48,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	}
 	var r request
 	if err := json.NewDecoder(io.LimitReader(c, requestLimit)).Decode(&r); err != nil {
-		_ = c.Close() // disconnected, or not a zooctl
+		_ = c.Close() // the caller disconnected or is not zooctl
 		return
 	}
 	err := s.handle(ctx, r)
@@ -56,7 +56,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	if down := r.Op == "down" || r.Op == "keep"; err == nil && !down {
 		rep.Status = s.status(ctx)
 	} else if down {
-		defer close(s.ended) // the kernel closes c when this process ends
+		defer close(s.ended) // the kernel closes c when this process exits
 		_ = json.NewEncoder(c).Encode(rep)
 		return
 	}
@@ -110,7 +110,7 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	return fmt.Errorf("%w: request %q", ErrBadSpec, r.Op)
 }
 
-// start starts stopped servers and returns when they serve, or, without a quorum, when they run.
+// start implements [Cluster.Start].
 func (s *supervisor) start(ctx context.Context, selectors []string) error {
 	nodes, err := s.chooseIdle(ctx, selectors, func(n *node) bool { return !s.running(n) }, "down")
 	if err != nil {
@@ -184,13 +184,14 @@ func call(ctx context.Context, dir string, r request) (*Status, error) {
 		return nil, errors.Join(ctx.Err(), fmt.Errorf("%w: its supervisor has ended: %w", ErrNotRunning, err))
 	}
 	if r.Op == "down" || r.Op == "keep" {
-		_, _ = io.Copy(io.Discard, c) // returns when the supervisor has ended
+		_, _ = io.Copy(io.Discard, c) // blocks until the supervisor exits
 	}
 	return rep.Status, rep.Fault.err()
 }
 
-// controlFile leads to the supervisor of the cluster in dir. It is in the cluster's directory, so that
-// every process of the user finds it, from any login session.
+// controlFile returns the path of the supervisor's control socket or, on Windows, of the file that contains
+// its address. It is in the cluster directory so that the user's processes can find it from any login
+// session.
 func controlFile(dir string) string { return filepath.Join(dir, "control") }
 
 func removeControl(dir string) error {

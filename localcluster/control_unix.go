@@ -16,12 +16,12 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
-// socketLimit is the longest path of a Unix socket that all systems support, in bytes: macOS has 104 with the
-// final zero.
+// maxSocketPath is a Unix socket path length, in bytes, that all systems support. macOS allows 104, including
+// the terminating NUL.
 const socketLimit = 100
 
-// atControl calls use with a path of the cluster's socket that is short enough for the system: for a long
-// path, a link in a folder that only this user can write to.
+// withControlPath calls use with a path to the control socket that fits maxSocketPath. A longer path is
+// shortened through a symlink in a temporary directory that only this user can write to.
 func atControl(dir string, use func(path string) error) error {
 	if file := controlFile(dir); len(file) <= socketLimit {
 		return use(file)
@@ -42,8 +42,8 @@ func atControl(dir string, use func(path string) error) error {
 	return use(controlFile(link))
 }
 
-// listenControl creates the supervisor's socket. The supervisor holds the lock of the cluster, so an existing
-// socket is that of a killed supervisor.
+// listenControl creates the control socket. The supervisor holds the cluster lock, so any existing socket was
+// left by a killed supervisor.
 func listenControl(dir string) (control net.Listener, err error) {
 	if err := removeControl(dir); err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func listenControl(dir string) (control net.Listener, err error) {
 			return err
 		}
 		control = l
-		l.SetUnlinkOnClose(false) // removeControl does it: this path may be a link that is gone
+		l.SetUnlinkOnClose(false) // path may use a temporary symlink, so removeControl unlinks it
 		return os.Chmod(path, 0o600)
 	})
 	return control, err
@@ -70,8 +70,8 @@ func checkCaller(c net.Conn) error {
 	return err
 }
 
-// dialControl connects to the supervisor of the cluster in dir. It refuses one of an untrusted user, who may
-// have created the folder to answer there.
+// dialControl connects to the supervisor of the cluster in dir. It rejects a peer that runs as an untrusted
+// user, who may have created the directory to impersonate the supervisor.
 func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	var c net.Conn
 	err := atControl(dir, func(path string) (err error) {
@@ -104,8 +104,8 @@ func isAbsent(err error) bool {
 	return errors.Is(err, os.ErrNotExist) || tcp.IsRefused(err) || errors.Is(err, syscall.ENOTDIR)
 }
 
-// dialReleased connects to a supervisor of an earlier release. If the path of the cluster's directory is long,
-// that one listens in the runtime directory of its login session.
+// dialLegacy connects to a supervisor started by an earlier release. If the cluster directory has a long
+// path, such a supervisor listens in the runtime directory of its login session.
 func dialReleased(ctx context.Context, dir string) (c net.Conn, err error) {
 	err = os.ErrNotExist
 	if len(controlFile(dir)) <= socketLimit {

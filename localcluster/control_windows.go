@@ -16,12 +16,13 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/tcp"
 )
 
-// rendezvous is the content of the control file. Every user can connect to the supervisor's port, and listen on it
-// once the supervisor is gone. So each end proves that it can read this file, which only the user can.
+// controlEndpoint is the content of the control file. Any user can connect to the supervisor's TCP port, or
+// listen on it after the supervisor exits. Both ends therefore authenticate with passwords from this file,
+// which only its owner can read.
 type rendezvous struct {
 	Address    string `json:"address"`
 	Caller     string `json:"caller"`     // the password that a caller sends
-	Supervisor string `json:"supervisor"` // and that of the answer
+	Supervisor string `json:"supervisor"` // the password that the supervisor sends back
 }
 
 type controlListener struct {
@@ -71,7 +72,8 @@ func readPassword(from io.Reader, password string) error {
 	return nil
 }
 
-// greetingTime limits the wait for a silent program that has got the port of a killed supervisor.
+// handshakeTimeout limits the password exchange, in case an unrelated program that never replies has taken
+// the port of a killed supervisor.
 const greetingTime = 30 * time.Second
 
 // dialControl connects to the supervisor of the cluster in dir.
@@ -90,7 +92,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 		return nil, err
 	}
 	var r rendezvous
-	if json.Unmarshal(text, &r) != nil { // a crash of the machine has left it
+	if json.Unmarshal(text, &r) != nil { // a corrupt file left by a system crash
 		return nil, ErrNotRunning
 	}
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", r.Address)

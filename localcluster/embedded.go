@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// embedded is the engine of embedded servers.
+// embedded is the engine that runs zooctl's built-in server.
 type embedded struct{}
 
 func (embedded) check(string) error     { return nil }
@@ -25,8 +25,8 @@ func (embedded) inheritsSockets() bool  { return inheritsFiles }
 func (embedded) checkLinkFaults() error { return nil }
 func (embedded) prepare(member) error   { return nil }
 
-// serverInput is the first value on a server's standard input, so that the secret is not in its arguments or
-// environment. When that input ends, the supervisor has ended.
+// serverInput is the configuration of a server process. It is sent as the first JSON value on stdin, which
+// keeps the secret out of the arguments and environment. EOF on stdin means that the supervisor has exited.
 type serverInput struct {
 	ID      int           `json:"id"`
 	Peers   []peer        `json:"peers"`
@@ -40,7 +40,8 @@ type serverInput struct {
 	Seeded  bool          `json:"seeded,omitempty"`
 	SkipACL bool          `json:"skip_acl,omitempty"`
 
-	// Where a process inherits no files, it binds these addresses in place of descriptors, and answers on stdout.
+	// Bind is set on systems where a process cannot inherit sockets. It maps each descriptor number to an
+	// address that the server binds itself. Such a server replies to the supervisor on stdout.
 	Bind map[uintptr]string `json:"bind,omitempty"`
 }
 
@@ -74,8 +75,8 @@ const (
 	secureFD = 6 // only with TLS
 )
 
-// serverMain runs a server process. It ends on SIGTERM, when the server fails, or when the supervisor has
-// ended.
+// serverMain is the entry point of a server process. It returns on SIGTERM, when the server fails, or when
+// the supervisor exits.
 func serverMain() int {
 	defer reduceMemory()()
 	logf := func(format string, args ...any) {
@@ -140,7 +141,7 @@ func serve(logf func(string, ...any)) error {
 		return err
 	}
 	orphaned := make(chan struct{})
-	go func() { // ends with the supervisor, or with this process
+	go func() { // runs until the supervisor or this process exits
 		serveInstructions(dec, answerFile(), s)
 		close(orphaned)
 	}()
@@ -163,7 +164,7 @@ func version() string {
 	return "dev"
 }
 
-// answerFile returns where the supervisor reads the answers.
+// replyFile returns the file on which the server replies to the supervisor.
 func answerFile() *os.File {
 	if inheritsFiles {
 		return os.NewFile(answerFD, "answers")
@@ -171,7 +172,8 @@ func answerFile() *os.File {
 	return os.Stdout
 }
 
-// socketAt returns the inherited listener with the descriptor fd, or binds the address that stands for it.
+// socketAt returns the listener inherited as descriptor fd. If sockets cannot be inherited, it listens on
+// in.Bind[fd] instead.
 func (in *serverInput) socketAt(fd uintptr) (net.Listener, error) {
 	if !inheritsFiles {
 		return rebindAddress(in.Bind[fd])

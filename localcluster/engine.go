@@ -10,47 +10,47 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// member is the configuration of one server for an engine.
+// nodeConfig is the configuration that an engine needs to run one server.
 type member struct {
 	id     int
-	dir    string // of this server only: configuration, data, log
-	host   string // to which the client ports are bound
-	port   int    // for clients
-	client string // host:port at which the supervisor reaches that port
+	dir    string // this server's directory for configuration, data and log
+	host   string // bind address of the client ports
+	port   int    // client port
+	client string // host:port that the supervisor dials to reach the client port
 	peers  []peer // all servers
 	secret []byte
-	dist   string        // apache: folder of the distribution
-	faults []server.Link // of its links at the start
+	dist   string        // directory of the Apache distribution
+	faults []server.Link // initial link faults
 	tick   time.Duration // 0 is the default
 	super  string        // USER:HASH of the super user, or ""
 	secure int           // port for TLS clients, or 0
-	tlsDir string        // with the certificates
+	tlsDir string        // directory that contains the certificates
 
-	seeded  bool // ACLs may have the schemes of production, although no client can log in with them
+	seeded  bool // accept the sasl and x509 schemes in ACLs from seed data, even if no client can log in with them
 	skipACL bool
 }
 
-// peer holds the addresses of one server for the others.
+// peer holds the addresses by which the other servers know a server.
 type peer struct {
 	ID       int    `json:"id"`
-	Addr     string `json:"addr"`               // quorum
+	Addr     string `json:"addr"`               // quorum address
 	Election string `json:"election,omitempty"` // used by apache only, and shown for both engines
-	Client   string `json:"client,omitempty"`   // for clients; members exchange it
+	Client   string `json:"client,omitempty"`   // client address, which members exchange
 }
 
 // An engine is a kind of server: embedded or apache. Everything else about servers is the same for both.
 type engine interface {
-	// check returns nil if this machine can run the engine. Otherwise the error says what is missing and how
-	// to install it. dist is the folder of a distribution, or "".
+	// check returns nil if this machine can run the engine. Otherwise the error explains how to install the
+	// missing software. dist is the distribution directory, or "".
 	check(dist string) error
 	// inheritsSockets reports whether the servers inherit their sockets from the supervisor.
 	inheritsSockets() bool
-	// checkLinkFaults returns nil if the links between the servers can have faults, or the reason why not.
+	// checkLinkFaults returns an error if the engine cannot inject faults into the links between servers.
 	checkLinkFaults() error
 	// prepare writes a server's configuration.
 	prepare(m member) error
-	// command returns the process for server m and the input to write to it. files are the inherited sockets
-	// and the pipe for its answers, if listens is true.
+	// command returns the command that runs server m and the data to write to its stdin. files holds the
+	// sockets and the reply pipe, if the server inherits them.
 	command(m member, files []*os.File) (cmd *exec.Cmd, input []byte, err error)
 }
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// wireError is an error in a form that can be sent between processes. errors.Is works on the received error, as if
-// the supervisor were a function.
+// wireError is an error serialized for transfer between processes. errors.Is still works on the decoded
+// error.
 type wireError struct {
 	Kind string   `json:"kind"`
 	Text string   `json:"text"`
@@ -15,7 +15,7 @@ type wireError struct {
 	File string   `json:"file,omitempty"`
 }
 
-// kinds are the sentinel errors that are sent by name.
+// sentinelErrors maps wireError.Kind to the sentinel error that it stands for.
 var kinds = map[string]error{
 	"cluster": ErrNoCluster, "running": ErrNotRunning, "spec": ErrBadSpec, "here": ErrNotHere, "node": ErrNoNode, "held": errHeld, "port": ErrPortInUse, "engine": ErrNotForEngine,
 	"trust": ErrUntrusted, "folder": ErrNoFolder, "session": ErrNoSession,
@@ -39,7 +39,7 @@ func faultOf(err error) *wireError {
 	return &wireError{Text: err.Error()}
 }
 
-// err returns the error.
+// err decodes f. It returns nil if f is nil.
 func (f *wireError) err() error {
 	if f == nil {
 		return nil
@@ -56,7 +56,7 @@ func (f *wireError) err() error {
 	return errors.New(f.Text)
 }
 
-// wordedError is an error with its own text around a sentinel error.
+// remoteError wraps a sentinel error and keeps the message received from the other process.
 type wordedError struct {
 	text string
 	err  error

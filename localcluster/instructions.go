@@ -11,12 +11,12 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// instruction is one request of the supervisor to an embedded server: a line on its standard input, after its
-// configuration. The server executes it and answers with its number.
+// instruction is a request from the supervisor to an embedded server. It is sent as a JSON line on the
+// server's stdin, after the serverInput. The reply carries the same Seq.
 type instruction struct {
 	Seq     int64         `json:"seq"`
-	Op      string        `json:"op,omitempty"`      // expire, disconnect, or "" for the links
-	Links   []server.Link `json:"links,omitempty"`   // the faults of all its links
+	Op      string        `json:"op,omitempty"`      // "expire", "disconnect", or "" to set the link faults
+	Links   []server.Link `json:"links,omitempty"`   // the server's complete link fault table
 	Session int64         `json:"session,omitempty"` // for expire and disconnect; 0 is every session
 }
 
@@ -29,12 +29,12 @@ type instructionResult struct {
 
 // controller sends requests to one server process and receives its answers.
 type controller struct {
-	out  io.Writer                         // its standard input
-	last atomic.Pointer[instructionResult] // its last answer
+	out  io.Writer                         // the server's stdin
+	last atomic.Pointer[instructionResult] // the most recent reply
 	seq  int64
 }
 
-// follow reads the answers until the process is gone.
+// readResults records the server's replies until the process exits.
 func (c *controller) follow(answers io.Reader) {
 	for dec := json.NewDecoder(answers); ; {
 		var o instructionResult
@@ -107,7 +107,7 @@ func (s *supervisor) newController() (*controller, *os.File, error) {
 		return nil, nil, err
 	}
 	c := new(controller)
-	s.wg.Go(func() { // ends with the process, or if it does not start
+	s.wg.Go(func() { // returns when the process exits or fails to start
 		c.follow(answers)
 		_ = answers.Close() // read only
 	})

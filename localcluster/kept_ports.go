@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// keptPorts returns the client ports of this user's clusters, running or not, with the name of each one's cluster.
-// It leaves out the cluster in the directory except.
+// assignedPorts maps the client ports of this user's clusters, running or not, to the cluster names. It skips
+// the cluster whose directory is except.
 func keptPorts(except string) map[int]string {
 	kept := map[int]string{}
 	all, _ := names() // without a state directory there are no clusters
@@ -29,7 +29,8 @@ func keptPorts(except string) map[int]string {
 // portsToAvoid returns the ports that the cluster in dir must not choose, so that the others can start again.
 func portsToAvoid(dir string) []int { return slices.Collect(maps.Keys(keptPorts(dir))) }
 
-// withPortOwner adds to an error about a port in use which other cluster has one of the wanted ports.
+// withPortOwner annotates an ErrPortInUse error with the name of another cluster that is assigned one of the
+// wanted ports.
 func withPortOwner(err error, dir string, wanted []int) error {
 	if !errors.Is(err, ErrPortInUse) {
 		return err
@@ -43,7 +44,8 @@ func withPortOwner(err error, dir string, wanted []int) error {
 	return err
 }
 
-// movedTo returns the state with the ports and the address that spec asks for, and whether they differ.
+// withAddresses returns a copy of the state with the ports and listen address from spec, and reports whether
+// they changed.
 func (s *state) movedTo(spec Spec) (next state, moved bool, err error) {
 	next = *s
 	if spec.Listen != "" {

@@ -17,30 +17,30 @@ type CutOptions struct {
 	OneWay bool // cut only the direction from the first servers to the others
 }
 
-// Isolate cuts all links of the given servers, also those between them. Messages are lost; connections stay
-// open. Clients still reach the servers, which stop serving when they miss the leader or the quorum. With
-// OneWay, the others get no messages from an isolated server, but it gets theirs. Isolate returns when the cut
-// is in effect.
+// Isolate cuts all peer links of the given servers, including the links between them. Messages are dropped,
+// but connections stay open. Clients can still reach the servers, which stop serving once they lose the
+// leader or the quorum. With OneWay, only an isolated server's outgoing messages are dropped. Isolate returns
+// when the cut is in effect.
 //
-// Cuts add up. They also apply to servers that are restarted, until Heal.
+// Cuts accumulate and survive server restarts until [Cluster.Heal] is called.
 func (c *Cluster) Isolate(ctx context.Context, nodes []string, opts CutOptions) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "isolate", Nodes: nodes, OneWay: opts.OneWay})
 }
 
-// Partition cuts the links between groups of servers. Selectors give each group; servers in no group form one
-// more. With OneWay, only messages from a group to the following ones are lost. It returns when the cut is in
-// effect.
+// Partition cuts the links between groups of servers. Each group is a list of [Selectors], and the remaining
+// servers form a final group. With OneWay, only messages from an earlier group to a later group are dropped.
+// Partition returns when the cut is in effect.
 func (c *Cluster) Partition(ctx context.Context, groups [][]string, opts CutOptions) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "partition", Groups: groups, OneWay: opts.OneWay})
 }
 
-// Heal ends every fault: it restores links and resumes paused servers. Stopped servers stay stopped. It
-// returns when the running servers serve, or, without a quorum, when they answer.
+// Heal restores all links and resumes paused servers. Stopped servers stay stopped. It waits until the
+// running servers serve requests or, if there is no quorum, until they respond to probes.
 func (c *Cluster) Heal(ctx context.Context) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "heal"})
 }
 
-// direction is the direction from one server to another, by number.
+// directedLink is one direction of the link between two servers, identified by their IDs.
 type direction struct{ from, to int }
 
 func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay bool) error {
@@ -86,7 +86,7 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 	return s.cut(ctx, ways)
 }
 
-// groups returns the servers of each group. Servers that no group names are the last group.
+// groups resolves the selectors of each group. Any remaining servers form the last group.
 func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*node, error) {
 	var groups [][]*node
 	rest := slices.Clone(s.nodes)
@@ -113,7 +113,7 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 	return groups, nil
 }
 
-// cut cuts directions and returns when the active servers have applied it.
+// cut cuts the given links and waits until the active servers have applied the change.
 func (s *supervisor) cut(ctx context.Context, ways []direction) error {
 	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
@@ -219,9 +219,10 @@ func (s *supervisor) heal(ctx context.Context) error {
 	return s.awaitRecovery(ctx, up)
 }
 
-// canServe returns the servers that must be able to serve: active ones that are a quorum, reach each other in both
-// directions, and get no messages from any other server, which could be a leader that only some of them
-// follow. If there are no such servers, the present leader decides which ones serve.
+// canServe returns the servers that are certain to be able to serve. They are a majority of active servers
+// that all have two-way links to each other and to no other active server, which could be a leader that only
+// some of them follow. It returns nil if there is no such set; which servers serve then depends on the
+// current leader.
 func (s *supervisor) canServe() []*node {
 	s.mu.Lock()
 	cuts := s.faults.cuts
@@ -246,8 +247,8 @@ func (s *supervisor) canServe() []*node {
 
 // nodeLinks are the faults of one server's links.
 type nodeLinks struct {
-	to, from []int                 // servers that get no messages from it, and servers from which it gets none
-	delays   map[int]time.Duration // delay of its messages, by receiving server
+	to, from []int                 // peers to which, and from which, messages are dropped
+	delays   map[int]time.Duration // delay of outgoing messages, by peer ID
 }
 
 func (f linkFaults) of(id int) nodeLinks {
@@ -275,7 +276,6 @@ func (l nodeLinks) isHealthy() bool { return len(l.to)+len(l.from)+len(l.delays)
 // delayedPeers returns the servers to which messages are delayed.
 func (l nodeLinks) delayedPeers() []int { return slices.Sorted(maps.Keys(l.delays)) }
 
-// longestDelay returns the longest delay.
 func (l nodeLinks) longestDelay() time.Duration {
 	longest := time.Duration(0)
 	for _, d := range l.delays {
@@ -305,8 +305,8 @@ func (l nodeLinks) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// table returns the faults in the form of the embedded server. Both ends of a cut link drop frames, so the cut
-// works even before one of them has its table.
+// table converts the faults to the embedded server's format. Both ends of a cut link drop frames, so the cut
+// takes effect as soon as either end has received its table.
 func (l nodeLinks) table() []server.Link {
 	table := []server.Link{}
 	peers := slices.AppendSeq(slices.Concat(l.to, l.from), maps.Keys(l.delays))

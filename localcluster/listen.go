@@ -66,13 +66,14 @@ func (s *state) announcedHost() string {
 	return s.bindHost()
 }
 
-// hosts returns the addresses at which clients reach the cluster now, with the best one for containers first.
+// hosts returns the addresses at which clients can currently reach the cluster. The best address for
+// containers comes first.
 func (s *state) hosts() []string {
 	if !s.onAll() {
 		return []string{s.bindHost()}
 	}
 	var first, others []string
-	interfaces, _ := net.Interfaces() // the loopback address remains
+	interfaces, _ := net.Interfaces() // on error, only the loopback address is returned
 	for _, in := range interfaces {
 		if slices.Contains(bridges, in.Name) {
 			first = append(first, addressesOf(in)...)
@@ -88,7 +89,7 @@ func addressesOf(in net.Interface) (hosts []string) {
 	if in.Flags&net.FlagUp == 0 {
 		return nil
 	}
-	addrs, _ := in.Addrs() // it may be gone
+	addrs, _ := in.Addrs() // the interface may have disappeared
 	for _, a := range addrs {
 		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
 			hosts = append(hosts, n.IP.String())

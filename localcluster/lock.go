@@ -17,8 +17,8 @@ import (
 // errHeld means that another supervisor holds the lock of the cluster.
 var errHeld = errors.New("another supervisor holds the lock of this cluster")
 
-// lockDir creates the directory of a cluster if necessary, and takes its lock. The kernel releases the lock when
-// the process ends, so unlike a process id it is never outdated.
+// lockDir creates a cluster directory if necessary and locks it. The kernel releases the lock when the
+// process exits, so unlike a PID file it cannot go stale.
 func lockDir(dir string) (*flock.Flock, error) {
 	for {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -49,11 +49,12 @@ func isCurrentLock(l *flock.Flock, dir string) bool {
 	return err1 == nil && err2 == nil && os.SameFile(mine, there)
 }
 
-// dataWait limits the wait for another server with the same data to end after its supervisor was killed.
+// dataLockTimeout is how long to wait for a previous server, whose supervisor was killed, to exit and release
+// the data directory.
 const dataWait = 10 * time.Second
 
-// holdData takes the lock of a server's data directory for the rest of the process: two servers that write the
-// same log would corrupt it. It waits up to wait.
+// lockDataDir locks a server's data directory, because two servers writing the same log would corrupt it. It
+// waits up to wait for the lock.
 func holdData(dir string, wait time.Duration) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -77,13 +78,13 @@ func removeDir(dir string) error {
 	return errors.Join(removeAllButLock(dir), removeAll(dir))
 }
 
-// removeLocked is removeDir for the holder of the lock, and releases that.
+// removeLocked is like removeDir for a caller that holds the lock. It also releases the lock.
 func removeLocked(dir string, lock *flock.Flock) error {
 	if runtime.GOOS != "windows" {
 		return errors.Join(removeDir(dir), lock.Close())
 	}
-	// Windows deletes no file that is open. So the last two steps fail if another process has taken the lock in
-	// between, and leave the directory to it.
+	// Windows cannot delete an open file, so the lock is released first. If another process takes the lock in
+	// between, the last two steps fail and that process keeps the directory.
 	err := errors.Join(removeAllButLock(dir), lock.Close())
 	if atomicfile.WhenClosed(func() error { return os.Remove(lockFile(dir)) }) == nil {
 		_ = atomicfile.WhenClosed(func() error { return os.Remove(dir) })

@@ -24,8 +24,8 @@ type LogLine struct {
 // logPoll is the interval at which Logs checks for new lines.
 const logPoll = 100 * time.Millisecond
 
-// Logs returns the log lines of servers since the cluster was created, one server after the other. With
-// follow, it continues with new lines until ctx ends.
+// Logs yields everything that the given servers have logged since the cluster was created, server by server.
+// If follow is set, it then yields new lines until ctx is done.
 func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq2[LogLine, error] {
 	return func(yield func(LogLine, error) bool) {
 		logs := make([]*logReader, len(servers))
@@ -93,8 +93,8 @@ func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error)
 	}
 }
 
-// CopyLogs copies the logs of the servers and the supervisor, and the events of the cluster, to a folder
-// outside the cluster.
+// CopyLogs copies the server logs, the supervisor log and the event log to dir, a directory outside the
+// cluster.
 func (c *Cluster) CopyLogs(dir string) error {
 	size, err := c.Size()
 	if err != nil {

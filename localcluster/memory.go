@@ -11,15 +11,16 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// serverGC is GOGC of a server: it uses less memory and a little more CPU time, since several servers share
-// the machine with the programs under test.
+// serverGCPercent is a server's GOGC setting. It trades a little CPU time for less memory, because several
+// servers share the machine with the programs under test.
 const serverGC = 50
 
-// Go's runtime returns memory to the system only after minutes. A server does it when it has allocated less
-// than quietBytes in restTime, after more than busyBytes.
+// The Go runtime takes minutes to return memory to the operating system. A server forces this when it becomes
+// idle after allocating more than busyBytes. It is idle if it allocates less than quietBytes in one
+// idleInterval.
 const (
 	restTime   = time.Second
-	quietBytes = 1 << 20  // bytes, in restTime
+	quietBytes = 1 << 20  // per idleInterval
 	busyBytes  = 16 << 20 // bytes, since memory was last returned
 )
 
@@ -28,7 +29,7 @@ func reduceMemory() (end func()) {
 	old := debug.SetGCPercent(serverGC)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	wg.Go(func() { giveBack(ctx) }) // ends with ctx
+	wg.Go(func() { giveBack(ctx) })
 	return func() {
 		cancel()
 		wg.Wait()
@@ -36,13 +37,14 @@ func reduceMemory() (end func()) {
 	}
 }
 
-// shareProcessors sets GOMAXPROCS to this server's share of the processors. With more, Go's runtime wakes
-// threads for goroutines that others have run by then.
+// shareProcessors sets GOMAXPROCS to this server's share of the CPUs. With a higher value, the runtime wastes
+// time waking threads for goroutines that other threads have already run.
 func shareProcessors(servers int) {
 	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0)/max(servers, 1), 1))
 }
 
-// giveBack returns unused memory to the system while the server is idle. It ends with ctx.
+// freeMemoryWhenIdle returns unused memory to the operating system whenever the server becomes idle, until
+// ctx is done.
 func giveBack(ctx context.Context) {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	allocated := func() uint64 {
@@ -51,7 +53,7 @@ func giveBack(ctx context.Context) {
 	}
 	given := uint64(0)
 	for {
-		select { // an idle process only wakes up for its collections
+		select { // wait for a garbage collection, so that an idle process does not poll
 		case <-ctx.Done():
 			return
 		case <-nextCollection():

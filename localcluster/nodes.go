@@ -30,7 +30,7 @@ func (s *supervisor) startAll(ctx context.Context) error {
 	}
 }
 
-// saysPortInUse recognizes the words of Java and of an embedded server.
+// isPortInUseMessage reports whether a log line from Java or an embedded server is a port conflict error.
 func saysPortInUse(line string) bool {
 	return strings.Contains(line, "Address already in use") || strings.Contains(line, ErrPortInUse.Error())
 }
@@ -84,7 +84,7 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 			return err
 		}
 	}
-	closeAll(clients) // the servers have duplicates; connections to these would hang
+	closeAll(clients) // the servers have their own copies, and nothing accepts on these
 	closeAll(inner)
 	closeAll(secure)
 	return s.awaitReady(ctx, s.nodes)
@@ -172,7 +172,7 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	n.proc, n.state = p, "running"
 	s.mu.Unlock()
 	s.logEvent("start", n, "")
-	s.wg.Go(func() { // ends with the process
+	s.wg.Go(func() { // returns when the process exits
 		<-p.done
 		s.mu.Lock()
 		unexpected := n.proc == p && (n.state == "running" || n.state == "paused")

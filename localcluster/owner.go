@@ -10,15 +10,15 @@ import (
 	"os/exec"
 )
 
-// owner represents a supervisor in the process that started it.
+// supervisorHandle lets the process that started a supervisor control its lifetime.
 type owner struct {
 	cmd   *exec.Cmd
 	stdin io.Closer
-	done  chan struct{} // closed when the supervisor has ended
+	done  chan struct{} // closed when the supervisor has exited
 }
 
-// launch starts a supervisor and returns when its cluster is ready. If ctx ends before that, it ends the
-// supervisor.
+// launch starts a supervisor and waits until its cluster is ready. If ctx is done first, launch shuts the
+// supervisor down.
 func launch(ctx context.Context, o supervisorInput) (*owner, *Status, error) {
 	o.Avoid = append(o.Avoid, portsToAvoid(o.Dir)...)
 	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)
@@ -45,15 +45,15 @@ func launch(ctx context.Context, o supervisorInput) (*owner, *Status, error) {
 	} else {
 		err = nil
 	}
-	go func() { // ends with the supervisor, or with this process
-		_ = cmd.Wait() // its log has the reason
+	go func() { // runs until the supervisor or this process exits
+		_ = cmd.Wait() // the supervisor logs its own errors
 		close(own.done)
 	}()
 	if err == nil {
-		err = ctx.Err() // the deferred call closes stdin
+		err = ctx.Err() // if ctx is done, the AfterFunc above closes stdin
 	}
 	if err != nil {
-		_ = stdin.Close() // it may be closed
+		_ = stdin.Close() // it may already be closed
 		<-own.done
 		if ctx.Err() != nil {
 			err = context.Cause(ctx)
@@ -63,7 +63,8 @@ func launch(ctx context.Context, o supervisorInput) (*owner, *Status, error) {
 	return own, rep.Status, nil
 }
 
-// startDetached starts a copy of model with the first of the ways to detach it that the system allows.
+// startDetached starts a copy of model as a detached process. It tries each of detachAttrs until the system
+// permits one.
 func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout io.Reader, err error) {
 	for _, way := range waysToDetach() {
 		cmd = &exec.Cmd{Path: model.Path, Args: model.Args, Env: model.Env, Dir: model.Dir, SysProcAttr: way}
@@ -83,9 +84,9 @@ func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout
 // release lets the supervisor outlive this process.
 func (o *owner) release() { _ = o.stdin.Close() }
 
-// end makes the supervisor of a temporary cluster remove it, and waits for that.
+// shutdown makes the supervisor remove its temporary cluster, and waits for the supervisor to exit.
 func (o *owner) end(ctx context.Context) error {
-	_ = o.stdin.Close() // it may be closed
+	_ = o.stdin.Close() // it may already be closed
 	select {
 	case <-o.done:
 		return nil

@@ -11,7 +11,8 @@ func (c *Cluster) Pause(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "pause", Nodes: nodes})
 }
 
-// Resume resumes paused servers. It returns when they serve, or, without a quorum, when they run.
+// Resume resumes paused servers. It waits until they serve requests or, if there is no quorum, until they are
+// running.
 func (c *Cluster) Resume(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "resume", Nodes: nodes})
 }
@@ -26,7 +27,7 @@ func (s *supervisor) pause(ctx context.Context, selectors []string) error {
 		p := n.proc
 		if n.state != "running" || p.hasExited() {
 			s.mu.Unlock()
-			return nil // it does not answer anyway
+			return nil // already paused or down
 		}
 		n.state = "paused"
 		s.mu.Unlock()
@@ -46,14 +47,14 @@ func (s *supervisor) resume(ctx context.Context, selectors []string) error {
 	return s.resumeNodes(ctx, nodes)
 }
 
-// resumeNodes resumes the paused ones of the nodes and returns when they have recovered.
+// resumeNodes resumes any of nodes that are paused and waits for them to recover.
 func (s *supervisor) resumeNodes(ctx context.Context, nodes []*node) error {
 	var woken []*node
 	for _, n := range nodes {
 		if !s.paused(n) {
 			continue
 		}
-		// The server gets its present link faults before it can send anything.
+		// Queue the current link faults before the server resumes and can send anything.
 		wait, err := s.sendFaults(n)
 		if err != nil {
 			return err
@@ -84,8 +85,8 @@ func (s *supervisor) paused(n *node) bool {
 // active reports whether the server runs and is not suspended.
 func (s *supervisor) active(n *node) bool { return s.running(n) && !s.paused(n) }
 
-// awaitRecovery waits until all servers that can serve do so. Given servers that cannot, because they have no
-// quorum, only have to run.
+// awaitRecovery waits until every server that has a quorum is ready. The other servers in nodes only have to
+// respond to a probe, unless they are paused.
 func (s *supervisor) awaitRecovery(ctx context.Context, nodes []*node) error {
 	serving := s.canServe()
 	if len(serving) > 0 {

@@ -13,29 +13,29 @@ import (
 // firstPort is the first client port of a cluster, if it and the following ones are free.
 const firstPort = 2181
 
-// The range of ports for clusters. It is below the range from which systems assign the ports of outgoing
-// connections (Linux from 32768, macOS from 49152), so that no connection takes the port of a stopped server.
+// The port range for clusters. It lies below the ephemeral port range (from 32768 on Linux, 49152 on macOS),
+// so that no outgoing connection takes the port of a stopped server.
 const (
 	lowPort  = 20000
 	highPort = 32000
 )
 
-// blockSize is the number of ports for the largest cluster: two client ports for each server, one of them with
-// TLS, two ports for the other servers, and one that reserves the block.
+// blockSize is the number of ports that the largest cluster needs: a client, TLS, quorum and election port
+// for each server, plus one port that reserves the block.
 const blockSize = 4*maxSize + 1
 
 // blockTries limits the search for a free block.
 const blockTries = 200
 
-// portBlock is a range of ports that no other cluster uses as long as keeper is open. This is for servers that
-// bind their ports themselves: they do so after the ports were found free, and Apache ZooKeeper binds one of
-// them only while the server leads.
+// portBlock is a port range that other clusters avoid while reservation is open. It protects servers that
+// bind their own ports: they bind some time after the ports were found free, and Apache ZooKeeper binds the
+// quorum port only while it is the leader.
 type portBlock struct {
-	keeper net.Listener // on the first port; it accepts no connections
+	keeper net.Listener // bound to the first port; never accepts connections
 	next   int
 }
 
-// keepBlock reserves a free block that has none of the ports to avoid.
+// reserveBlock reserves a free block that contains none of the ports in avoid.
 func keepBlock(avoid ...int) (*portBlock, error) {
 	last := errors.New("stopped clusters keep them")
 	for range blockTries {

@@ -2,8 +2,8 @@
 
 package localcluster
 
-// makePrivate does nothing: the folder was created with mode 0700.
+// makePrivate does nothing, because the directory was created with mode 0700.
 func makePrivate(string) error { return nil }
 
-// checkAccount is for a system whose files have no user ids.
+// checkAccount does nothing. It is needed only on Windows, where files have no user IDs.
 func checkAccount(string) error { return nil }

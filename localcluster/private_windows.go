@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// makePrivate closes a folder and its files to all but this user, the system and administrators. Otherwise it has
-// the rights of its parent, which may be shared.
+// makePrivate restricts access to a directory and its files to this user, SYSTEM and administrators. The
+// directory would otherwise inherit the permissions of its parent, which may be shared.
 func makePrivate(dir string) error {
 	me, err := windows.GetCurrentProcessToken().GetTokenUser()
 	if err != nil {
@@ -29,7 +29,8 @@ func makePrivate(dir string) error {
 	return nil
 }
 
-// checkAccount fails if a file or folder belongs to another account than this user, the system or administrators.
+// checkAccount returns an error unless path is missing or is owned by this user, SYSTEM or the
+// administrators.
 func checkAccount(path string) error {
 	me, err := windows.GetCurrentProcessToken().GetTokenUser()
 	if err != nil {

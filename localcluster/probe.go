@@ -13,15 +13,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// srvrAnswer is a server's answer to srvr.
+// srvrAnswer is a server's parsed reply to the srvr command.
 type srvrAnswer struct {
 	version string
 	zxid    string
-	mode    string // "" if it does not serve
+	mode    string // "" if the server is not serving requests
 }
 
-// The pauses between two probes of a server that is not ready. Those of ops.Retry are ten times as
-// long, which would slow the start of every embedded ensemble.
+// The backoff between probes of a server that is not ready. The delays of ops.Retry are ten times as long,
+// which would slow the start of every embedded ensemble.
 const (
 	firstPause = 2 * time.Millisecond
 	lastPause  = 50 * time.Millisecond
@@ -51,7 +51,7 @@ func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) 
 	return text, err
 }
 
-// pollUntil calls f with growing pauses until it returns true or an error.
+// pollUntil calls f with exponential backoff until it returns true or an error, or ctx is done.
 func pollUntil(ctx context.Context, f func() (bool, error)) error {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		ok, err := f()
@@ -64,11 +64,11 @@ func pollUntil(ctx context.Context, f func() (bool, error)) error {
 	}
 }
 
-// errNotReady is the error after a timeout if there is no other one.
+// errNotReady is the fallback cause of a startup failure.
 var errNotReady = errors.New("it is not ready")
 
-// checkReplication checks that the servers at addrs work together: it writes through the first one and reads that on
-// each of the others.
+// checkReplication creates a znode through the first server in addrs and waits until every other server can
+// read it.
 func checkReplication(ctx context.Context, addrs []string) error {
 	conns := make([]*ops.Conn, len(addrs))
 	errs := make([]error, len(addrs))

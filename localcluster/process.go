@@ -13,20 +13,20 @@ import (
 type process struct {
 	cmd     *exec.Cmd
 	pid     int
-	stdin   io.WriteCloser // closed when the supervisor ends, which ends the server
+	stdin   io.WriteCloser // closed when the supervisor exits, which stops the server
 	control *controller    // nil if the engine has none
 	started time.Time
 	done    chan struct{} // closed when the process has been reaped
 	err     error         // exit status; valid once done is closed
 }
 
-// starter starts all processes from one operating-system thread, which lives as long as the supervisor. On
-// Linux, a process with a parent-death signal gets it when the thread that started the process ends.
+// starter starts all processes from one OS thread that lives as long as the supervisor. This is needed
+// because Linux sends the parent-death signal when the thread that started a process exits.
 type starter struct{ jobs chan func() }
 
 func newStarter() *starter {
 	s := &starter{jobs: make(chan func())}
-	go func() { // ends with the program, and so does its thread
+	go func() { // the goroutine and its thread run until the program exits
 		runtime.LockOSThread()
 		for job := range s.jobs {
 			job()
@@ -59,19 +59,18 @@ func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (
 		return nil, err
 	}
 	p := &process{cmd: cmd, pid: cmd.Process.Pid, stdin: stdin, started: time.Now(), done: make(chan struct{})}
-	go func() { // ends with the process
+	go func() { // returns when the process exits
 		p.err = cmd.Wait()
 		ended()
 		close(p.done)
 	}()
 	if _, err := stdin.Write(input); err != nil {
-		// The process ended before it read the input. The goroutine that waits for it records the reason.
+		// The process exited before reading its input. The goroutine above records the reason.
 		return p, nil
 	}
 	return p, nil
 }
 
-// hasExited reports whether the process has ended.
 func (p *process) hasExited() bool {
 	select {
 	case <-p.done:
@@ -91,14 +90,14 @@ func (p *process) pause(ctx context.Context) error {
 
 // kill kills the process and reaps it.
 func (p *process) kill() {
-	_ = p.cmd.Process.Kill() // fails if the process has ended
+	_ = p.cmd.Process.Kill() // fails if the process has exited
 	<-p.done
 }
 
-// stop asks the process to end, and kills it after timeout.
+// stop asks the process to exit, and kills it after timeout.
 func (p *process) stop(timeout time.Duration) {
-	_ = terminate(p)                 // fails if the process has ended
-	_ = resumeProcess(p.cmd.Process) // a suspended process handles the signal only after that
+	_ = terminate(p)                 // fails if the process has exited
+	_ = resumeProcess(p.cmd.Process) // a suspended process cannot handle the signal
 	t := time.NewTimer(timeout)
 	defer t.Stop()
 	select {

@@ -33,8 +33,8 @@ func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	return nil
 }
 
-// awaitCommit repeats [checkReplication] while the servers run, because an election can interrupt it. Each
-// attempt writes another znode.
+// awaitCommit retries [checkReplication] for as long as the servers are running, because an election can
+// interrupt it. Each attempt creates a different znode.
 func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error {
 	retryable := func(err error) bool {
 		interrupted := ops.Transient(err) || errors.Is(err, ops.ErrOutcomeUnknown) || errors.Is(err, ops.ErrSessionExpired) ||
@@ -44,9 +44,9 @@ func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error 
 	return ops.Retry(ctx, retryable, func() error { return checkReplication(ctx, addrs) })
 }
 
-// isOurs reports whether the server that answers at the address of n is the process started for n. A server
-// that binds its own port may find it in use by another process with the same answers, and ends a second
-// later.
+// isOwnServer reports whether the server at n's address is the process that was started for n. If an
+// unrelated ZooKeeper server holds the port, it answers the probes during the second or so before our server
+// fails to bind and exits.
 func (s *supervisor) isOurs(ctx context.Context, n *node) bool {
 	if s.engine.inheritsSockets() {
 		return true
@@ -55,7 +55,8 @@ func (s *supervisor) isOurs(ctx context.Context, n *node) bool {
 	return err == nil && strings.Contains(conf, "dataDir="+filepath.Join(n.dir, "data"))
 }
 
-// startupError returns the error of the first server that has ended, or of the first server if none has.
+// startupError returns a StartError for the first server that has exited. If all are running, it attributes
+// err to the first server.
 func (s *supervisor) startupError(nodes []*node, err error) error {
 	for _, n := range nodes {
 		if !s.running(n) {
@@ -65,7 +66,7 @@ func (s *supervisor) startupError(nodes []*node, err error) error {
 	return &StartError{nodes[0].id, err.Error(), tail(logFile(s.Dir, nodes[0].id), 10)}
 }
 
-// await waits until wanted accepts the server's answer to srvr. It fails if the process ends.
+// await polls the server with srvr until wanted accepts the reply. It fails if the process exits.
 func (s *supervisor) await(ctx context.Context, n *node, wanted func(srvrAnswer) bool) error {
 	err := pollUntil(ctx, func() (bool, error) {
 		if !s.running(n) {
@@ -96,7 +97,7 @@ func (s *supervisor) forEachNode(nodes []*node, f func(*node) error) error {
 	return nil
 }
 
-// status returns the state of the cluster, and asks every running server.
+// status returns the state of the cluster. It queries every running server for its role.
 func (s *supervisor) status(ctx context.Context) *Status {
 	st := &Status{Name: s.State.Name, Engine: s.State.Engine, Up: true, Dir: s.Dir, Listen: s.State.Listen}
 	host := s.State.announcedHost()

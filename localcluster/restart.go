@@ -2,8 +2,8 @@ package localcluster
 
 import "context"
 
-// Restart restarts servers one after the other, and waits after each until it serves. So the ensemble keeps
-// its quorum.
+// Restart performs a rolling restart. It waits for each server to serve requests again before restarting the
+// next, so that the ensemble keeps its quorum.
 func (c *Cluster) Restart(ctx context.Context, nodes []string) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "restart", Nodes: nodes})
 }

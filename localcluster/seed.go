@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// seed runs [Spec.Seed] on a new cluster, and returns the status once every server has the seed. After a
-// failure the cluster is gone.
+// seed runs [Spec.Seed] on a new cluster, and returns the status once the seed data has reached every server.
+// On failure it removes the cluster.
 func (o *owner) seed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if spec.Seed == nil {
 		return st, nil
@@ -17,7 +17,7 @@ func (o *owner) seed(ctx context.Context, spec Spec, st *Status) (*Status, error
 	if err == nil {
 		return st, nil
 	}
-	_ = o.end(context.WithoutCancel(ctx)) // fails only when its context ends
+	_ = o.end(context.WithoutCancel(ctx)) // cannot fail, because the context is never canceled
 	return nil, err
 }
 
@@ -25,11 +25,13 @@ func fill(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if err := spec.Seed(ctx, st.Servers); err != nil {
 		return nil, err
 	}
-	// The supervisor limits the wait. Without its answer it would be unknown whether the cluster stays.
+	// Do not cancel this call: without the reply, we would not know whether the cluster was kept. The
+	// supervisor applies its own timeout.
 	return call(context.WithoutCancel(ctx), st.Dir, request{Op: "seeded"})
 }
 
-// finishSeeding completes a cluster that has got its seed. A server that shows a later write has all of the seed.
+// finishSeeding waits for the seed data to replicate and then persists the cluster state. awaitReady makes a
+// new write, and a server that has applied that write has also applied all the seed data.
 func (s *supervisor) finishSeeding(ctx context.Context) error {
 	if err := s.awaitReady(ctx, s.nodes); err != nil {
 		return err
@@ -41,7 +43,7 @@ func (s *supervisor) finishSeeding(ctx context.Context) error {
 	return nil
 }
 
-// removeDraft removes the data of a new cluster that has lost its supervisor before it was complete.
+// removeIncomplete removes the data of a new cluster whose supervisor died before writing the state file.
 func removeDraft(dir string) error {
 	if _, err := readState(dir); !errors.Is(err, ErrNoCluster) {
 		return nil //nolint:nilerr // the data belongs to a complete cluster

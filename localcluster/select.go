@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// Selectors name servers: by number, by role, or by how many. leader and followers depend on the present
-// roles. one, minority, majority and all take the lowest numbers among the servers that an operation can act
-// on: running ones for stop, kill and pause, stopped ones for start, paused ones for resume, any for isolate
-// and partition.
+// Selectors lists the ways to select servers: by ID, by current role ("leader", "followers"), or by count
+// ("one", "minority", "majority", "all"). A count selects the lowest IDs among the eligible servers: running
+// servers for stop, kill and pause, stopped servers for start, paused servers for resume, and all servers for
+// isolate and partition.
 const Selectors = "1 2 … leader followers one minority majority all"
 
-// choose returns the selected servers by number, without duplicates. fits reports whether the operation can
-// act on a server.
+// choose returns the selected servers, sorted by ID and without duplicates. eligible reports whether the
+// operation can act on a server.
 func (s *supervisor) choose(ctx context.Context, selectors []string, fits func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
 		return nil, errtext.New(ErrBadSpec, "no server given: want %s", Selectors)
@@ -41,8 +41,9 @@ func (s *supervisor) choose(ctx context.Context, selectors []string, fits func(*
 	return chosen, nil
 }
 
-// chooseIdle is choose for start and resume, which act on servers that do not serve, and so have no role. A role names
-// those that were made idle by that name. Otherwise it is refused if it would leave all idle servers as they are.
+// chooseIdle is like choose, for start and resume. These act on idle (stopped or paused) servers, which have
+// no role. A role selector therefore matches the idle servers that it last selected, so "start leader" undoes
+// "kill leader". If some servers are idle and a selection by role includes none of them, it is rejected.
 func (s *supervisor) chooseIdle(ctx context.Context, selectors []string, isIdle func(*node) bool, state string) ([]*node, error) {
 	selectors = s.replaceFormerRoles(selectors, isIdle)
 	chosen, err := s.choose(ctx, selectors, isIdle)
@@ -54,7 +55,8 @@ func (s *supervisor) chooseIdle(ctx context.Context, selectors []string, isIdle 
 	return nil, fmt.Errorf("%w: server %d is %s, and has no role then; name it by its number, or as all", ErrNoNode, s.nodes[idle].id, state)
 }
 
-// replaceFormerRoles replaces each role by the numbers of the idle servers that it has named last, if there are any.
+// replaceFormerRoles replaces each role selector with the IDs of the idle servers that were last selected by
+// that role, if there are any.
 func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) bool) (replaced []string) {
 	for _, sel := range selectors {
 		before := len(replaced)
@@ -70,7 +72,7 @@ func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) b
 	return replaced
 }
 
-// roleModes are the answers to srvr of the servers that a role names.
+// roleModes maps each role selector to the modes, as reported by srvr, that it matches.
 var roleModes = map[string][]string{"leader": {"leader", "standalone"}, "followers": {"follower"}}
 
 func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool) ([]*node, error) {
@@ -102,7 +104,7 @@ func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool
 	return found, nil
 }
 
-// electionWait limits the wait of a selector for a leader.
+// electionWait is how long a role selector waits for a leader to be elected.
 const electionWait = 30 * time.Second
 
 // withRole returns the servers that have one of the modes. If a quorum can elect a leader, it waits
@@ -110,7 +112,7 @@ const electionWait = 30 * time.Second
 func (s *supervisor) withRole(ctx context.Context, modes []string) (found []*node) {
 	ctx, cancel := context.WithTimeout(ctx, electionWait)
 	defer cancel()
-	_ = pollUntil(ctx, func() (bool, error) { // after a timeout none is found
+	_ = pollUntil(ctx, func() (bool, error) { // on timeout, found stays empty
 		led := false
 		for i, st := range s.status(ctx).Nodes {
 			led = led || st.State == "leader" || st.State == "standalone"

@@ -25,24 +25,24 @@ import (
 // ServeOptions configure [Serve].
 type ServeOptions struct {
 	Config     string   // path of zoo.cfg
-	ID         int      // replaces the file myid; 0 reads the file
+	ID         int      // server ID; 0 reads it from the myid file
 	Properties []string // Java system properties, each KEY=VALUE
 	Log        io.Writer
 	// Started is called when the server listens, before it serves clients. It may be nil.
 	Started func(Served)
-	// ClientTLS is for [ServerStatus] of a server that has only a secure port. If it is nil or returns nil, the
-	// query shows the server's own certificate.
+	// ClientTLS supplies the TLS settings that [ServerStatus] uses if the server has only a secure port. If
+	// ClientTLS is nil or returns nil, the query uses the server's own certificate.
 	ClientTLS func() (*ops.TLS, error)
 }
 
 // Served describes a running server.
 type Served struct {
 	ID      int    `json:"id"`
-	Address string `json:"address"`         // for clients; with TLS if there is no other
+	Address string `json:"address"`         // client address; the TLS port if there is no plaintext port
 	Admin   string `json:"admin,omitempty"` // host:port of the AdminServer
 }
 
-// The reasons why a server does not start.
+// Errors that prevent a server from starting.
 var (
 	// ErrConfig means that the configuration is invalid.
 	ErrConfig = errors.New("bad configuration")
@@ -54,10 +54,12 @@ var (
 	ErrInUse = errors.New("in use by another server")
 )
 
-// Serve runs one embedded server in this process, as a zoo.cfg of Apache ZooKeeper configures it. When ctx
-// ends, it stops the server and returns nil. Unlike Apache ZooKeeper, it listens only on the loopback address
-// if the file contains no address. The servers of an ensemble authenticate each other with a secret, see
-// [serving.secret].
+// Serve runs one embedded server in this process, configured by an Apache ZooKeeper zoo.cfg. When ctx is
+// done, it stops the server and returns nil.
+//
+// Unlike Apache ZooKeeper, the server listens only on the loopback address unless the file specifies an
+// address. The servers of an ensemble authenticate each other with a shared secret, which is read from
+// zooctl.secretFile or, if all servers use loopback addresses, generated once per user.
 func Serve(ctx context.Context, o ServeOptions) error {
 	s := &serving{logf: logger(o.Log)}
 	defer s.close()
@@ -89,7 +91,7 @@ func Serve(ctx context.Context, o ServeOptions) error {
 	return err
 }
 
-// serve runs the server until ctx ends.
+// serve runs the server until ctx is done or the server fails.
 func (s *serving) serve(ctx context.Context, started func(Served)) error {
 	if err := s.listen(ctx); err != nil {
 		return err
@@ -99,7 +101,7 @@ func (s *serving) serve(ctx context.Context, started func(Served)) error {
 		return fmt.Errorf("%w: %w", ErrData, err)
 	}
 	s.handOver()
-	s.logf("binding to port /%s", s.served().Address) // the words for which test fixtures wait
+	s.logf("binding to port /%s", s.served().Address) // test fixtures wait for this exact text
 	s.logf("server %d serves clients on %s; its data is in %s", s.cfg.ID, s.served().Address, s.cfg.DataDir)
 	if started != nil {
 		started(s.served())
@@ -131,18 +133,18 @@ func logger(w io.Writer) func(string, ...any) {
 	}
 }
 
-// serving is the state of one call of Serve.
+// serverRunner holds the state of one call to Serve.
 type serving struct {
 	logf  func(string, ...any)
 	file  string // zoo.cfg
 	zoo   *zoocfg.Config
 	cfg   server.Config
-	locks []*flock.Flock // of the data and log directories
-	open  []net.Listener // until the server owns them
-	tls   *tls.Config    // of the secure port; nil for none
+	locks []*flock.Flock // locks on the data and log directories
+	open  []net.Listener // listeners not yet handed over to the server
+	tls   *tls.Config    // nil if there is no secure port
 }
 
-// close closes what the server does not own.
+// close releases the directory locks and closes any listeners that were not handed over.
 func (s *serving) close() {
 	closeAll(s.open)
 	for _, l := range s.locks {
@@ -150,7 +152,7 @@ func (s *serving) close() {
 	}
 }
 
-// handOver records that the server owns the listeners, and closes them.
+// handOver transfers ownership of the listeners to the server, which will close them.
 func (s *serving) handOver() { s.open = nil }
 
 // configure reads the file and builds the configuration of the server.
@@ -210,7 +212,7 @@ func properties(words []string) ([]zoocfg.Property, error) {
 	return all, nil
 }
 
-// listen opens the listeners.
+// listen opens all the configured ports.
 func (s *serving) listen(ctx context.Context) error {
 	var err error
 	if s.zoo.Client != nil {
@@ -240,8 +242,9 @@ func (s *serving) listen(ctx context.Context) error {
 	return err
 }
 
-// listenAside opens the listeners of the AdminServer and the metrics. Another program may use the default port
-// of the AdminServer; only a configured port must be free.
+// listenOptional opens the TLS, metrics and AdminServer ports, if they are enabled. Another program may be
+// using the AdminServer's default port, so failure to bind it is an error only if the port was set
+// explicitly.
 func (s *serving) listenAside(ctx context.Context) error {
 	var err error
 	if s.tls != nil {

@@ -25,16 +25,17 @@ const (
 	restrictMode     hints.Hint = "`chmod 600 {file}` keeps it secret"
 )
 
-// dataName is the folder of this server in dataDir, next to the one of Apache ZooKeeper.
+// dataSubdir is the subdirectory of dataDir that holds this server's data, next to Apache ZooKeeper's
+// version-2.
 const dataName = "zooctl"
 
-// serveWait limits the wait for a previous server to end.
+// serveLockTimeout is how long Serve waits for a previous server to release the data directory.
 const serveWait = 2 * time.Second
 
 // smallFile is the maximum size of a configuration file, in bytes.
 const smallFile = 1 << 20
 
-// readSmall reads a configuration file.
+// readConfigFile reads a file of at most maxConfigFileSize bytes.
 func readSmall(name string) (string, error) {
 	b, err := plaintext.ReadFile(name, smallFile)
 	if errors.Is(err, plaintext.ErrTooLarge) {
@@ -64,8 +65,8 @@ func listenError(addr string, err error) error {
 	return fmt.Errorf("%w: cannot listen on %s: %w", ErrConfig, addr, err)
 }
 
-// holdData creates the directories for data and log, and takes their locks. It refuses a directory with data
-// of Apache ZooKeeper, since the server would appear to have lost that data.
+// lockDataDirs creates and locks the data and log directories. It rejects a directory that contains Apache
+// ZooKeeper data, which this server cannot read and would appear to have lost.
 func (s *serving) holdData() error {
 	for _, dir := range []string{s.zoo.DataDir, s.zoo.LogDir} {
 		if name := apacheData(dir); name != "" {
@@ -88,7 +89,7 @@ func (s *serving) holdData() error {
 	return nil
 }
 
-// apacheFolders names dataDir and dataLogDir as a disk: side does.
+// apacheDirs formats dataDir and dataLogDir for use in a "disk:" location.
 func (s *serving) apacheFolders() string {
 	if s.zoo.LogDir == "" || s.zoo.LogDir == s.zoo.DataDir {
 		return s.zoo.DataDir
@@ -96,13 +97,13 @@ func (s *serving) apacheFolders() string {
 	return s.zoo.DataDir + "," + s.zoo.LogDir
 }
 
-// apacheData returns the first file with data of Apache ZooKeeper in dir, or "".
+// findApacheData returns the first Apache ZooKeeper snapshot or log file under dir, or "".
 func apacheData(dir string) string {
 	if dir == "" {
 		return ""
 	}
 	_, err := os.Stat(filepath.Join(dir, dataName))
-	if filepath.Base(dir) != "version-2" || err == nil { // a new server must not begin inside Apache's folder either
+	if filepath.Base(dir) != "version-2" || err == nil { // a new server whose dir is version-2 itself checks dir directly
 		dir = filepath.Join(dir, "version-2")
 	}
 	entries, _ := os.ReadDir(dir) // a missing directory has no data
@@ -114,10 +115,10 @@ func apacheData(dir string) string {
 	return ""
 }
 
-// secret sets the secret with which the servers of an ensemble authenticate each other. Apache ZooKeeper has
-// no such thing. zooctl.secretFile names the file that contains it. Without that, all servers must be on the
-// loopback address, and the secret is one for all servers of this user, created at the first use. So servers
-// of one user on one machine find each other, and those of other users cannot join.
+// loadSecret loads the shared secret with which the servers of an ensemble authenticate each other. Apache
+// ZooKeeper has no equivalent. The secret is read from zooctl.secretFile. If that is not set, all servers
+// must use loopback addresses, and they share a per-user secret that is created on first use. One user's
+// servers can then form an ensemble on one machine, and other users' servers cannot join it.
 func (s *serving) secret(ctx context.Context) error {
 	if len(s.zoo.Members) == 0 {
 		return nil
@@ -173,7 +174,7 @@ func userSecret() ([]byte, error) {
 	}
 	for created := false; ; created = true {
 		var text string
-		err := atomicfile.WhenClosed(func() (err error) { // another server may be linking it
+		err := atomicfile.WhenClosed(func() (err error) { // another server may be creating the file
 			if err = checkSecret(name); err == nil {
 				text, err = readSmall(name)
 			}
@@ -197,8 +198,7 @@ func userSecret() ([]byte, error) {
 	}
 }
 
-// newSecret writes a new secret. The file is complete or absent, and only one of several concurrent calls
-// creates it.
+// newSecret atomically creates a file with a random secret. If several calls race, only one creates the file.
 func newSecret(name string) error {
 	f, err := os.CreateTemp(filepath.Dir(name), "secret-")
 	if err != nil {

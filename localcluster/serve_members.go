@@ -22,14 +22,15 @@ const (
 	startWithoutData hints.Hint = "if the other servers have the right data, move {folder} away and start this one again: it then gets theirs"
 )
 
-// checkMembers compares the file with the members in the data directory, which stay in force.
+// checkMembers compares the members in zoo.cfg with the members stored in the data directory, which take
+// precedence. A mismatch is logged, or is an error if a former standalone server would serve a separate tree.
 func (s *serving) checkMembers(stored server.StoredMembers) error {
-	addresses := s.cfg.Reconfig // otherwise those of the file are in force
+	addresses := s.cfg.Reconfig // without reconfig, the addresses come from zoo.cfg and need no comparison
 	have, want := describeMembers(stored.Peers, addresses), describeMembers(s.cfg.Peers, addresses)
 	if len(stored.Peers) == 0 || have == want {
 		return nil
 	}
-	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID // it then asks the other voters itself
+	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID // such a server checks with the other voters itself
 	if len(stored.Peers) == 1 && !stored.Changed {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {
@@ -73,7 +74,8 @@ func (s *serving) dataFolders() string {
 	return s.cfg.DataDir + " and " + s.cfg.LogDir
 }
 
-// whyItWaits returns the line for the log of a server that has no data and must join, or "" after any other error.
+// joinMessage returns the message to log if err means that the server has no data and must wait to join the
+// ensemble. Otherwise it returns "".
 func (s *serving) whyItWaits(err error) string {
 	switch {
 	case errors.Is(err, server.ErrLostData):

@@ -16,7 +16,7 @@ import (
 
 // Running is the state of a running server.
 type Running struct {
-	Address string `json:"address"` // for clients
+	Address string `json:"address"` // client address
 	Host    string `json:"-"`
 	Port    int    `json:"-"`
 	Mode    string `json:"mode"` // leader, follower, observer or standalone; "" if it does not serve
@@ -25,8 +25,8 @@ type Running struct {
 	Secure  bool   `json:"secure,omitempty"` // the port takes only TLS
 }
 
-// ServerStatus returns the state of the server that the configuration in o describes, an embedded one or
-// Apache ZooKeeper. If it cannot be reached, the error is ErrNotRunning.
+// ServerStatus queries the embedded or Apache ZooKeeper server that o configures. If the server is
+// unreachable, the error is [ErrNotRunning].
 func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	text, err := readSmall(o.Config)
 	if err != nil {
@@ -36,7 +36,8 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	if err != nil {
 		return Running{}, err
 	}
-	// Only the stores matter here. The JAAS file may be secret, or for Kerberos.
+	// Keep only the key store and trust store properties. The JAAS file may be unreadable to this user, or
+	// configured for Kerberos.
 	flags = slices.DeleteFunc(flags, func(p zoocfg.Property) bool {
 		key := strings.ToLower(p.Key)
 		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
@@ -80,8 +81,8 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 // statusTimeout leaves time for the first TLS handshake of a JVM.
 const statusTimeout = 5 * wordTimeout
 
-// statusTLS returns the TLS settings for a query of the secure port. Without settings for a client, it trusts only
-// the server's certificate, and shows the same one.
+// statusTLS returns the TLS settings for querying the secure port. Without client settings, it trusts only
+// the server's own certificate, and presents that certificate if client authentication is required.
 func statusTLS(o ServeOptions, z zoocfg.TLS) (*ops.TLS, error) {
 	if o.ClientTLS != nil {
 		if secure, err := o.ClientTLS(); secure != nil || err != nil {

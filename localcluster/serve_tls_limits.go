@@ -29,7 +29,8 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	}
 	c.MinVersion = slices.Min(versions)
 	c.MaxVersion = slices.Max(versions)
-	// Go enables all versions between these two, and all suites of TLS 1.3.
+	// Go enables every version in this range and every TLS 1.3 suite, so enforce the exact lists on each
+	// handshake.
 	c.VerifyConnection = func(s tls.ConnectionState) error {
 		if !slices.Contains(versions, s.Version) || (len(suites) > 0 && !slices.Contains(suites, s.CipherSuite)) {
 			return fmt.Errorf("%s with %s is not enabled", tls.VersionName(s.Version), tls.CipherSuiteName(s.CipherSuite))
@@ -39,7 +40,8 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 	return nil
 }
 
-// serverVersions returns the protocol versions with these names in Java. "TLS" or no name is 1.2 and 1.3.
+// serverVersions converts Java protocol names to TLS versions. An empty list or plain "TLS" means 1.2 and
+// 1.3.
 func serverVersions(names []string) ([]uint16, error) {
 	var versions []uint16
 	for _, name := range names {
@@ -57,8 +59,8 @@ func serverVersions(names []string) ([]uint16, error) {
 	return versions, nil
 }
 
-// servesWith reports whether the server can speak a version with these suites alone. In TLS 1.3, Go chooses the
-// suite itself, and prefers one.
+// supportsVersion reports whether the server can negotiate version using only the given suites. TLS 1.3
+// suites are not configurable in Go, so the list must include the suite that Go prefers.
 func servesWith(version uint16, suites []uint16) bool {
 	if version == tls.VersionTLS13 {
 		return slices.Contains(suites, tls.TLS_AES_128_GCM_SHA256)

@@ -7,14 +7,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
-// loadedTLS is a configuration with the content of the stores that it was last tried with.
+// loadedTLS holds the last good TLS configuration, and the contents of the key store and trust store at the
+// last attempt to load them.
 type loadedTLS struct {
 	config *tls.Config
 	stores [2]string
 }
 
-// reloadingTLSConfig returns a configuration that follows changes of the stores. Each handshake compares their content,
-// which costs less than its signature. Stores that cannot be used leave the last good configuration in place.
+// reloadingTLSConfig returns a configuration that reloads the key store and trust store when they change.
+// Each handshake rereads both files, which is cheaper than the handshake's signature. If a store is invalid,
+// the last good configuration stays in use.
 func reloadingTLSConfig(z zoocfg.TLS, first *tls.Config, logf func(string, ...any)) *tls.Config {
 	var current atomic.Pointer[loadedTLS]
 	current.Store(&loadedTLS{config: first})

@@ -34,7 +34,7 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer func() { _ = conn.Close() }() // it only reads
+	defer func() { _ = conn.Close() }() // the session is used only for reading
 	stat, ok, err := conn.Exists(ctx, path)
 	switch {
 	case err != nil:
@@ -48,7 +48,7 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 }
 
 func (s *supervisor) expire(ctx context.Context, session int64) error {
-	nodes := s.canServe() // the others would never apply it
+	nodes := s.canServe() // servers outside the quorum would never apply the expiry
 	if nodes == nil {
 		nodes = s.nodes
 	}
@@ -67,14 +67,15 @@ func (s *supervisor) disconnect(ctx context.Context, session int64) error {
 	return err
 }
 
-// insteadOnApache names the alternatives for requests that Apache ZooKeeper does not have.
-// Not advice: it says which kinds of faults the engine has.
+// apacheAlternatives gives a workaround for each operation that Apache ZooKeeper does not support.
+//
+// Not advice: the texts only describe the faults that the engine supports.
 var insteadOnApache = map[string]string{
 	"expire":     "stop the client (kill -STOP) for longer than its session timeout, which --tick of 'cluster up' can shorten",
 	"disconnect": "'cluster restart' ends the connections of a server",
 }
 
-// onSessions sends a request about sessions to the active ones of nodes, and returns the sum of their results.
+// sendSessionOp sends op to each active server in nodes, and returns the sum of the counts that they report.
 func (s *supervisor) onSessions(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()

@@ -17,7 +17,7 @@ import (
 //go:embed shim
 var shim embed.FS
 
-// shimFiles are the files of a distribution, with their places there.
+// shimFiles lists the files that WriteShim creates, relative to the distribution root.
 var shimFiles = []string{
 	"bin/zkServer.sh", "bin/zkCli.sh", "bin/java", "conf/zoo_sample.cfg",
 	"bin/zookeeper-server-start.sh", "bin/zookeeper-server-stop.sh", "bin/zookeeper-shell.sh",

@@ -17,36 +17,38 @@ const DefaultName = "dev"
 // maxSize is the maximum number of servers.
 const maxSize = 9
 
-// Spec describes the cluster to start.
+// Spec describes the cluster to start. For an existing cluster, a zero field keeps the current setting. The
+// defaults below apply to new clusters.
 type Spec struct {
-	Name   string // "" is DefaultName
-	Size   int    // number of servers; 0 is that of the existing cluster, or 3
-	Engine string // "embedded" or "apache"; "" is that of the existing cluster; for a new one apache if Dist is set, otherwise embedded
-	Dist   string // apache: folder of the distribution; "" searches for one
-	Ports  []int  // client ports, one for each server; nil is those of the existing cluster, or 2181 and the following if free, or any. Others move a stopped cluster
+	Name   string // default DefaultName
+	Size   int    // number of servers; default 3
+	Engine string // "embedded" or "apache"; default "apache" if Dist is set, otherwise "embedded"
+	Dist   string // directory of the Apache distribution; found automatically by default
+	Ports  []int  // one client port per server; default 2181 and up if free, otherwise any; can be changed while the cluster is stopped
 
-	// Tick is the unit of ZooKeeper's timeouts: session timeouts are 2 to 20 ticks. With a short tick,
-	// sessions expire within milliseconds. 0 is that of the existing cluster, or 2 s.
+	// Tick is ZooKeeper's tickTime. Session timeouts range from 2 to 20 ticks, so a short tick lets sessions
+	// expire within milliseconds. The default is 2s.
 	Tick time.Duration
-	// Super is USER:PASSWORD of a super user, who bypasses every ACL, for the scheme digest. "" is that of the
-	// existing cluster, or none.
+	// Super is the USER:PASSWORD of a digest superuser, who bypasses every ACL. By default there is no
+	// superuser.
 	Super string
 	// TLS adds a TLS port for clients to each server. The cluster creates its own certificates.
 	TLS bool
-	// Listen is the IP address of the client ports; "0.0.0.0" is every address of this machine. Every client
-	// that reaches it can connect. All other ports stay on 127.0.0.1. "" is that of the existing cluster, or
-	// 127.0.0.1. Another one moves a stopped cluster.
+	// Listen is the IP address that the client ports bind to, or "0.0.0.0" for all addresses. Anyone who can
+	// reach the address can connect. All other ports stay on 127.0.0.1, which is also the default. Listen can
+	// be changed while the cluster is stopped.
 	Listen string
-	// Seed, if set, fills a new cluster with znodes, and an existing cluster is refused. The cluster is ready
-	// when every server has them. If Seed fails, or this process ends first, the cluster is removed.
+	// Seed, if set, is called to populate a new cluster with znodes. Setting it for an existing cluster is an
+	// error. The cluster is ready once the znodes have reached every server. If Seed fails, or this process
+	// exits first, the cluster is removed.
 	Seed func(ctx context.Context, servers []string) error
 	// SkipACL makes the servers of a new cluster store ACLs without enforcing them.
 	SkipACL bool
-	// AnyPorts keeps a new cluster without Ports off 2181, where clients with default settings would find it.
+	// AnyPorts makes a new cluster avoid port 2181, where clients with default settings would find it. It
+	// applies only if Ports is nil.
 	AnyPorts bool
 }
 
-// maxTick is the largest tick.
 const maxTick = time.Hour
 
 // Status is the state of a cluster.
@@ -56,13 +58,13 @@ type Status struct {
 	Up      bool          `json:"up" yaml:"up"`           // the supervisor runs, even if no server serves
 	Servers []string      `json:"servers" yaml:"servers"` // host:port of all servers
 	Nodes   []NodeStatus  `json:"nodes" yaml:"nodes"`
-	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"` // from start to ready; only from Up
+	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"` // startup time; set only by the call that started the cluster
 	Dir     string        `json:"dir" yaml:"dir"`
 	Secure  []string      `json:"secure,omitempty" yaml:"secure,omitempty"`   // host:port of the TLS ports
 	TLSDir  string        `json:"tls_dir,omitempty" yaml:"tls_dir,omitempty"` // contains ca.pem, and client.pem and server.pem, each with its key
 	Listen  string        `json:"listen,omitempty" yaml:"listen,omitempty"`   // address of the client ports, unless it is 127.0.0.1
-	Problem string        `json:"problem,omitempty" yaml:"problem,omitempty"` // why the state cannot be read; only from List
-	Created time.Time     `json:"created,omitzero" yaml:"created,omitempty"`  // only from List
+	Problem string        `json:"problem,omitempty" yaml:"problem,omitempty"` // why the state cannot be read; set only by List
+	Created time.Time     `json:"created,omitzero" yaml:"created,omitempty"`  // set only by List
 
 	missing bool // the directory contains no cluster
 }
@@ -72,13 +74,13 @@ type NodeStatus struct {
 	ID      int           `json:"id" yaml:"id"`
 	Address string        `json:"address" yaml:"address"`
 	PID     int           `json:"pid,omitempty" yaml:"pid,omitempty"`
-	State   string        `json:"state" yaml:"state"` // leader, follower, standalone, waiting (for a quorum), paused, unreachable, stopped, killed, dead (ended by itself)
+	State   string        `json:"state" yaml:"state"` // leader, follower, standalone, waiting (for a quorum), paused, unreachable, stopped, killed, or dead (exited unexpectedly)
 	Version string        `json:"version,omitempty" yaml:"version,omitempty"`
 	Zxid    string        `json:"zxid,omitempty" yaml:"zxid,omitempty"`
-	CutTo   []int         `json:"cut_to,omitempty" yaml:"cut_to,omitempty"`     // servers that get no messages from it
-	CutFrom []int         `json:"cut_from,omitempty" yaml:"cut_from,omitempty"` // servers from which it gets no messages
-	DelayTo []int         `json:"delay_to,omitempty" yaml:"delay_to,omitempty"` // servers that get its messages late
-	Delay   time.Duration `json:"delay,omitempty" yaml:"delay,omitempty"`       // of these messages
+	CutTo   []int         `json:"cut_to,omitempty" yaml:"cut_to,omitempty"`     // peers to which this server's messages are dropped
+	CutFrom []int         `json:"cut_from,omitempty" yaml:"cut_from,omitempty"` // peers whose messages to this server are dropped
+	DelayTo []int         `json:"delay_to,omitempty" yaml:"delay_to,omitempty"` // peers to which this server's messages are delayed
+	Delay   time.Duration `json:"delay,omitempty" yaml:"delay,omitempty"`       // longest delay to a peer in DelayTo
 }
 
 // Faults lists the cut and delayed links of the server; "" for none.
@@ -90,7 +92,8 @@ func (n NodeStatus) Faults() string {
 	return links.String()
 }
 
-// The errors of this package.
+// Errors returned by cluster operations. ErrNoNode refers to a server, not a znode. ErrNotHere means that
+// this machine lacks a prerequisite, such as Java.
 var (
 	ErrNoCluster    = errors.New("no such cluster")
 	ErrNotRunning   = errors.New("cluster is not running")

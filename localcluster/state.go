@@ -30,13 +30,13 @@ type state struct {
 	Engine string `json:"engine"`
 	Size   int    `json:"size"`
 	Dist   string `json:"dist,omitempty"`
-	Ports  []int  `json:"ports"` // for clients
+	Ports  []int  `json:"ports"` // client ports
 
 	Tick        time.Duration `json:"tick,omitempty"`         // 0 is the default
 	SuperDigest string        `json:"super_digest,omitempty"` // USER:HASH of the super user
 	TLS         bool          `json:"tls,omitempty"`
 	SecurePorts []int         `json:"secure_ports,omitempty"` // for TLS clients
-	Attached    bool          `json:"attached,omitempty"`     // the cluster ends with the process that started it
+	Attached    bool          `json:"attached,omitempty"`     // the cluster is removed when the process that started it exits
 	Listen      string        `json:"listen,omitempty"`       // "" is the loopback address
 	Seeded      bool          `json:"seeded,omitempty"`
 	SkipACL     bool          `json:"skip_acl,omitempty"`
@@ -135,7 +135,7 @@ func superDigest(pair string) string {
 	return ops.DigestID(user, password)
 }
 
-// match returns an error if an existing cluster differs from spec in what cannot be changed.
+// match returns an error if spec conflicts with an immutable setting of the existing cluster.
 func (s *state) match(spec Spec) error {
 	var difference string
 	switch {
@@ -159,8 +159,8 @@ func (s *state) match(spec Spec) error {
 	return fmt.Errorf("%w: cluster %s exists%s; %s", ErrBadSpec, s.Name, difference, replaceCluster.With(s.Name))
 }
 
-// WithServer returns the name of this user's cluster with a server at one of the addresses, running or not, or
-// "".
+// WithServer returns the name of the current user's cluster, running or not, that has a server at one of
+// addrs. It returns "" if there is none.
 func WithServer(addrs []string) (string, error) {
 	all, err := names()
 	if err != nil {

@@ -24,18 +24,19 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// operationTimeout limits the wait for servers to become ready. On a busy machine, Java takes many times its usual
-// second.
+// operationTimeout limits the wait for servers to become ready. It is generous because a JVM that normally
+// starts in a second takes many times longer on a busy machine.
 const operationTimeout = 90 * time.Second
 
-// stopTimeout is the time that a server gets to end before it is killed.
+// stopTimeout is the grace period before a stopping server is killed.
 const stopTimeout = 10 * time.Second
 
 // dirCheckInterval is the interval at which a supervisor checks that its directory exists.
 const dirCheckInterval = time.Second
 
-// supervisorInput is the first value on a supervisor's standard input. When that input ends, a temporary cluster ends;
-// any other cluster ends only if its servers are not ready yet, or its seed is not complete.
+// supervisorInput is the supervisor's configuration, sent as JSON on its stdin by the process that starts it
+// (the owner). EOF on stdin shuts down a temporary cluster. It shuts down other clusters only while they are
+// starting or being seeded.
 type supervisorInput struct {
 	Dir       string `json:"dir"` // "" for a temporary cluster, which gets its own directory
 	State     state  `json:"state"`
@@ -44,7 +45,7 @@ type supervisorInput struct {
 	Avoid     []int  `json:"avoid"` // ports of other clusters, which may be stopped
 }
 
-// supervisorReport is the supervisor's single value on standard output.
+// supervisorReport is the result of startup, written to stdout, or the reply to a control request.
 type supervisorReport struct {
 	Status *Status    `json:"status,omitempty"`
 	Fault  *wireError `json:"fault,omitempty"`
@@ -60,27 +61,27 @@ type supervisor struct {
 	events         *os.File
 	control        net.Listener
 	starter        *starter
-	ports          []net.Listener // keepers of reserved blocks
+	ports          []net.Listener // listeners that reserve port blocks
 	wg             sync.WaitGroup // the goroutines that wait for processes
-	operationToken chan struct{}  // holds one token: operations run one at a time
-	ended          chan struct{}  // closed by the operation that ends the cluster
+	operationToken chan struct{}  // semaphore that serializes operations
+	ended          chan struct{}  // closed by the request that shuts the cluster down
 	awaitingSeed   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
 
 	mu     sync.Mutex
 	nodes  []*node
-	faults linkFaults // in force; replaced, never changed
+	faults linkFaults // current link faults; copy-on-write
 }
 
 // node is one server and its state.
 type node struct {
 	member
 	state         string // "running", or the reason why it is not
-	namedAs       string // the selector that has chosen it last; only for the running operation
+	namedAs       string // the selector that last matched this server; guarded by operationToken
 	proc          *process
-	reservedPorts []io.Closer // reserve its ports while it is stopped
+	reservedPorts []io.Closer // sockets that hold the server's ports while it is stopped
 }
 
-// supervisorMain runs a supervisor process until its cluster ends.
+// supervisorMain is the entry point of a supervisor process. It returns when the cluster shuts down.
 func supervisorMain() int {
 	closeInherited()
 	signal.Ignore(syscall.SIGHUP, syscall.SIGPIPE)
@@ -90,13 +91,13 @@ func supervisorMain() int {
 	var o supervisorInput
 	dec := json.NewDecoder(os.Stdin)
 	if err := dec.Decode(&o); err != nil {
-		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has exited
 		return 1
 	}
 	ctx, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
 	var booted atomic.Pointer[supervisor]
-	go func() { // ends with the owner, or with this process
+	go func() { // waits for the owner to close stdin or exit
 		_, _ = io.Copy(io.Discard, io.MultiReader(dec.Buffered(), os.Stdin))
 		if s := booted.Load(); s == nil || o.Temporary || s.awaitingSeed.Load() { // otherwise the cluster outlives the owner
 			abort(errors.New("the owner is gone"))
@@ -104,11 +105,11 @@ func supervisorMain() int {
 	}()
 	s, status, err := boot(ctx, o)
 	if err != nil {
-		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has ended
+		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has exited
 		return 1
 	}
 	return s.serve(ctx, func() error {
-		defer os.Stdout.Close() // the reader waits for the end
+		defer os.Stdout.Close() // send EOF to the owner
 		booted.Store(s)
 		return reporter.Encode(supervisorReport{Status: status})
 	})
@@ -182,7 +183,7 @@ func (s *supervisor) open() (err error) {
 	s.secret, err = os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {
 		s.secret = make([]byte, 32)
-		_, _ = rand.Read(s.secret) // crypto/rand ends the program instead of failing
+		_, _ = rand.Read(s.secret) // crypto/rand.Read never returns an error
 		err = atomicfile.WriteNoFollow(file, s.secret)
 	}
 	return err
@@ -192,10 +193,10 @@ func appendTo(file string) (*os.File, error) {
 	return os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 }
 
-// serve answers requests until the cluster ends, and returns the exit code.
+// serve handles control requests until the cluster shuts down, and returns the exit code.
 func (s *supervisor) serve(ctx context.Context, ready func() error) int {
-	go s.answerAll(ctx)                      // ends with the listener
-	defer func() { _ = s.control.Close() }() // it may be closed
+	go s.answerAll(ctx)                      // returns when the listener is closed
+	defer func() { _ = s.control.Close() }() // it may already be closed
 	if err := ready(); err != nil {
 		s.logf("the caller has ended: %v", err)
 		return s.finish(s.Fresh)
@@ -228,8 +229,8 @@ func (s *supervisor) finish(remove bool) int {
 // end stops the servers and releases the lock. With remove, it also deletes the files.
 func (s *supervisor) end(remove bool) error {
 	select {
-	case s.operationToken <- struct{}{}: // after the running operation
-	case <-s.ended: // that operation has ended the cluster
+	case s.operationToken <- struct{}{}: // wait for the current operation to finish
+	case <-s.ended: // another request has already shut the cluster down
 		return nil
 	}
 	s.mu.Lock()
@@ -251,20 +252,20 @@ func (s *supervisor) end(remove bool) error {
 	closeAll(s.ports)
 	var err error
 	if s.control != nil {
-		_ = s.control.Close()             // it may be closed
-		if isCurrentLock(s.lock, s.Dir) { // otherwise the folder is removed, or belongs to a new cluster
+		_ = s.control.Close()             // it may already be closed
+		if isCurrentLock(s.lock, s.Dir) { // otherwise the directory was removed, or now belongs to a new cluster
 			err = removeControl(s.Dir)
 		}
 	}
 	if !remove {
 		return errors.Join(err, s.lock.Close())
 	}
-	_ = debug.SetCrashOutput(nil, debug.CrashOptions{}) // Windows deletes no file that is open
+	_ = debug.SetCrashOutput(nil, debug.CrashOptions{}) // Windows cannot delete an open file
 	_, _ = s.log.Close(), s.events.Close()
 	return errors.Join(err, removeLocked(s.Dir, s.lock))
 }
 
-// logEvent logs an event of a server.
+// logEvent appends a server event to events.jsonl.
 func (s *supervisor) logEvent(what string, n *node, more string) {
 	pid := 0
 	s.mu.Lock()
@@ -279,14 +280,15 @@ func (s *supervisor) logEvent(what string, n *node, more string) {
 		PID   int       `json:"pid,omitempty"`
 		More  string    `json:"detail,omitempty"`
 	}{time.Now(), what, n.id, pid, more})
-	_, _ = s.events.Write(append(line, '\n')) // a full disk must not end the cluster
+	_, _ = s.events.Write(append(line, '\n')) // a full disk must not stop the cluster
 }
 
 func (s *supervisor) logf(format string, args ...any) {
 	fmt.Fprintf(s.log, "%s "+format+"\n", append([]any{time.Now().Format("2006-01-02T15:04:05.000")}, args...)...)
 }
 
-// bind binds the client ports: the given ones, the default ones if free, or others from a block.
+// bind binds the configured client ports. If none are configured, it tries the default ports, unless the
+// cluster is temporary, and falls back to the reserved block.
 func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
 	host := s.State.bindHost()
 	if s.State.Ports != nil && s.Fresh {

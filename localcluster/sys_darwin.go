@@ -8,9 +8,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// endWithSupervisor makes a server end when its input does. A server that does not read its input gets a shell
-// beside it that does. The group of its own is for a suspended server: the kernel sends SIGHUP and SIGCONT to a
-// group that has a stopped process and loses its parent.
+// exitWithSupervisor arranges for a server to exit when the supervisor's exit closes its stdin. A server that
+// does not read stdin gets a companion shell that kills the process group on EOF. The separate process group
+// also covers a suspended server, because the kernel sends SIGHUP and SIGCONT to an orphaned group that
+// contains a stopped process.
 func endWithSupervisor(cmd *exec.Cmd, readsInput bool) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if !readsInput {
@@ -20,8 +21,8 @@ func endWithSupervisor(cmd *exec.Cmd, readsInput bool) error {
 	return nil
 }
 
-// reservePort reserves nothing. macOS does not answer at a port that is bound and does not listen, so clients
-// would wait for a dead server, where they should be refused.
+// reservePort does nothing. macOS ignores connection attempts to a port that is bound but not listening, so
+// clients of a dead server would hang instead of being refused.
 func reservePort(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
 // isSuspended returns true: this system suspends a process before kill(2) returns.

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// endWithSupervisor makes the kernel kill a server when its supervisor ends, even a suspended server. The signal comes
-// when the thread that started the server ends, see [starter].
+// exitWithSupervisor makes the kernel kill a server, even a suspended one, when its supervisor exits. The
+// signal is tied to the thread that started the server; see [starter].
 func endWithSupervisor(cmd *exec.Cmd, _ bool) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return nil

@@ -14,10 +14,11 @@ import (
 // supported returns nil: this system can run local clusters.
 func supported() error { return nil }
 
-// inheritsFiles says that a process can inherit more than its standard streams.
+// inheritsFiles is true because a child process can inherit descriptors other than the standard streams.
 const inheritsFiles = true
 
-// waysToDetach starts a supervisor in a new session, away from the terminal of the caller.
+// detachAttrs returns the attributes that start a supervisor in a new session, detached from the caller's
+// terminal.
 func waysToDetach() []*syscall.SysProcAttr { return []*syscall.SysProcAttr{{Setsid: true}} }
 
 // terminate sends SIGTERM.

@@ -16,17 +16,19 @@ import (
 // supported returns nil: this system can run local clusters.
 func supported() error { return nil }
 
-// inheritsFiles says that a process inherits only its standard streams.
+// inheritsFiles is false because a child process inherits only the standard streams.
 const inheritsFiles = false
 
-// waysToDetach starts a supervisor with a hidden console, and outside the job of its caller if that job allows it:
-// terminals and CI runners kill a job with their window or step.
+// detachAttrs returns the attributes to try, in order, when starting a supervisor. Both hide its console. The
+// first also breaks away from the caller's job object, which may forbid that. Terminals and CI runners kill
+// their job object when the window closes or the step finishes.
 func waysToDetach() []*syscall.SysProcAttr {
 	const apart = windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP
 	return []*syscall.SysProcAttr{{CreationFlags: apart | windows.CREATE_BREAKAWAY_FROM_JOB}, {CreationFlags: apart}}
 }
 
-// enterJob puts this process in a job that ends with it, and that its children are born into.
+// enterJob puts this process in a job object that its children inherit and that is terminated when this
+// process exits.
 var enterJob = sync.OnceValue(func() error {
 	job, err := winproc.NewJob()
 	if err != nil {
@@ -35,10 +37,10 @@ var enterJob = sync.OnceValue(func() error {
 	return job.Add(os.Getpid())
 })
 
-// endWithSupervisor makes the system kill a server when its supervisor ends, even a suspended server.
+// exitWithSupervisor makes Windows kill a server, even a suspended one, when its supervisor exits.
 func endWithSupervisor(*exec.Cmd, bool) error { return enterJob() }
 
-// terminate ends the input of an embedded server, which then stops. Java has no such way, and is killed.
+// terminate stops an embedded server by closing its stdin. A Java server has no such mechanism and is killed.
 func terminate(p *process) error {
 	if p.control == nil {
 		return p.cmd.Process.Kill()
@@ -49,10 +51,10 @@ func terminate(p *process) error {
 func suspend(p *os.Process) error       { return winproc.Suspend(p.Pid) }
 func resumeProcess(p *os.Process) error { return winproc.Resume(p.Pid) }
 
-// isSuspended returns true: this system does not report it.
+// isSuspended always returns true, because Windows does not report whether a process is suspended.
 func isSuspended(int) bool { return true }
 
-// closeInherited does nothing: Go passes a child only the handles that are named.
+// closeInherited does nothing, because Go passes a child only explicitly listed handles.
 func closeInherited() {}
 
 // reservedPort is a socket that is bound but does not listen.

@@ -11,11 +11,11 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// tempName is the prefix of this package's temporary folders.
+// tempPrefix is the name prefix of this package's temporary directories.
 const tempName = "zooctl-"
 
-// TempDir creates a temporary folder whose name begins with zooctl- and name, and returns a function that
-// removes it. If this process is killed first, the user's next call of TempDir removes it.
+// TempDir creates a temporary directory whose name starts with "zooctl-" followed by name, and returns a
+// function that removes it. If this process is killed first, the user's next call to TempDir removes it.
 func TempDir(name string) (dir string, remove func() error, err error) {
 	dir, lock, err := newTemp(name)
 	if err != nil {
@@ -24,7 +24,7 @@ func TempDir(name string) (dir string, remove func() error, err error) {
 	return dir, func() error { return removeLocked(dir, lock) }, nil
 }
 
-// newTemp creates a temporary folder and takes the lock that marks it as in use.
+// newTemp creates a temporary directory and takes the lock that marks it as in use.
 func newTemp(name string) (string, *flock.Flock, error) {
 	removeAbandoned()
 	for {
@@ -43,9 +43,9 @@ func newTemp(name string) (string, *flock.Flock, error) {
 	}
 }
 
-// removeAbandoned removes the temporary folders of killed processes, as far as possible.
+// removeAbandoned removes temporary directories left by killed processes. It ignores errors.
 func removeAbandoned() {
-	found, _ := dirfiles.Match(os.TempDir(), tempName+"*") // newTemp reports a folder that is unusable
+	found, _ := dirfiles.Match(os.TempDir(), tempName+"*") // newTemp reports an unusable temporary directory
 	for _, dir := range found {
 		suffix := dir[strings.LastIndexByte(dir, '-')+1:]
 		info, err := os.Lstat(dir)
@@ -56,7 +56,7 @@ func removeAbandoned() {
 			continue
 		}
 		if _, err := os.Lstat(lockFile(dir)); err != nil {
-			continue // it is being created, or is no folder of this package
+			continue // still being created, or not ours
 		}
 		if lock, err := lockDir(dir); err == nil {
 			_ = removeLocked(dir, lock)

@@ -33,8 +33,8 @@ const certificateTime = 10 * 365 * 24 * time.Hour
 // tlsDir returns the directory of the TLS files.
 func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
 
-// makeTLS creates the files in dir unless they exist and fit: a certificate authority, and certificates for
-// the servers at hosts and for a client.
+// makeTLS creates a certificate authority, a server certificate for hosts, and a client certificate in dir.
+// It keeps existing files if they are valid for the first host.
 func makeTLS(dir string, hosts []string) error {
 	if certifiesBest(dir, hosts) {
 		return nil
@@ -81,14 +81,15 @@ func makeTLS(dir string, hosts []string) error {
 	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
 }
 
-// certifiesBest reports whether the files exist, and the servers' certificate names the first of hosts, which
-// clients are told. It does not after the cluster has moved to another address.
+// hasCertificateFor reports whether the TLS files exist and the server certificate covers hosts[0], the
+// address announced to clients. That can become false when the cluster moves to another address.
 func certifiesBest(dir string, hosts []string) bool {
 	cfg, err := loadTLS(dir, serverFile)
 	return err == nil && cfg.Certificates[0].Leaf.VerifyHostname(hosts[0]) == nil
 }
 
-// sign creates a key and signs a certificate for it, with the parent's key or, without a parent, its own.
+// sign generates a key and a PEM certificate for it, signed by parentKey. If parentKey is nil, the
+// certificate is self-signed.
 func sign(c, parent *x509.Certificate, by *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -105,8 +106,8 @@ func sign(c, parent *x509.Certificate, by *ecdsa.PrivateKey) (*ecdsa.PrivateKey,
 	return key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), err
 }
 
-// loadTLS reads the files of one side. The servers accept clients without a certificate, and use a certificate
-// as an identity.
+// loadTLS loads the CA and certFile, which is serverFile or clientFile. Client certificates are optional;
+// servers use them as identities.
 func loadTLS(dir, side string) (*tls.Config, error) {
 	cert, err := tls.LoadX509KeyPair(filepath.Join(dir, side), filepath.Join(dir, side))
 	if err != nil {

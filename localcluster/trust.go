@@ -23,8 +23,8 @@ func trusted(uid int) bool {
 	return uid == me || uid == 0 || (me == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID"))
 }
 
-// checkOwner returns an error if a file or folder belongs to another user or is writable for others. A missing
-// one is fine.
+// checkOwner returns an error if path belongs to an untrusted user or is writable by others. A missing path
+// is not an error.
 func checkOwner(path string) error { return checkMode(path, 0o022, "go-w") }
 
 // checkSecret is checkOwner for a file that other users must not read either.

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Inject puts a fault in force. Its servers are selectors of package localcluster.
+// Inject applies a fault to the cluster. f.Servers must contain [localcluster.Selectors].
 func Inject(ctx context.Context, c *localcluster.Cluster, f Fault) (localcluster.Status, error) {
 	cut := localcluster.CutOptions{OneWay: f.OneWay}
 	switch f.Kind {
@@ -30,7 +30,7 @@ func Inject(ctx context.Context, c *localcluster.Cluster, f Fault) (localcluster
 	return localcluster.Status{}, errors.New("unknown fault " + string(f.Kind))
 }
 
-// Mend ends the faults of a round, and returns when all servers serve.
+// Mend reverts the faults of a round and waits until all servers serve requests again.
 func Mend(ctx context.Context, c *localcluster.Cluster, r Round) error {
 	start := func(ctx context.Context) (localcluster.Status, error) { return c.Start(ctx, []string{"all"}) }
 	steps := []func(context.Context) (localcluster.Status, error){start, c.Heal}

@@ -13,39 +13,39 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// lookEvery is the time between two looks at the roles of the servers.
+// rolePollInterval is how often the servers' roles are polled.
 const lookEvery = 50 * time.Millisecond
 
-// lastLook limits the look at the end of a run.
+// finalPollTimeout limits the last poll, at the end of a run.
 const lastLook = 2 * time.Second
 
-// Event is a fault, its end, or an election.
+// Event records the start or end of a fault, or a leader election.
 type Event struct {
 	Time time.Time
 	Text string
 }
 
-// Report is what has happened in a [Run].
+// Report summarizes a [Run].
 type Report struct {
-	Events            []Event // by time
+	Events            []Event // in chronological order
 	Faults, Elections int
-	Err               error // why the faults have stopped early
+	Err               error // the error that stopped fault injection early, if any
 }
 
-// Run plays a schedule in the background, and records the elections.
+// Run injects scheduled faults in the background and records leader elections.
 type Run struct {
 	cluster *localcluster.Cluster
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
 
-	leaders map[int]bool // the servers that led when they were last heard
+	leaders map[int]bool // whether each server was the leader at its last poll
 
 	mu     sync.Mutex
 	report Report
 }
 
-// Start returns when the first fault is in force, so that even a short command meets it. status is that of
-// the ready cluster.
+// Start runs a schedule against c. It waits for the first fault to take effect, so that even a short command
+// under test encounters a fault. status is the status of the ready cluster.
 func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Status, schedule iter.Seq[Round]) *Run {
 	ctx, cancel := context.WithCancel(ctx)
 	r := &Run{cluster: c, cancel: cancel, leaders: make(map[int]bool)}
@@ -54,7 +54,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 	}
 	first := make(chan struct{})
 	inForce := sync.OnceFunc(func() { close(first) })
-	r.wg.Go(func() { // ends with ctx
+	r.wg.Go(func() { // runs until ctx is done or a round fails
 		defer inForce()
 		for round := range schedule {
 			if err := r.play(ctx, round, inForce); err != nil {
@@ -65,7 +65,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 			}
 		}
 	})
-	r.wg.Go(func() { // ends with ctx
+	r.wg.Go(func() {
 		for await.Pause(ctx, lookEvery) {
 			r.recordLeaders(ctx)
 		}
@@ -74,7 +74,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 	return r
 }
 
-// Stop ends the schedule. A fault that is in force stays.
+// Stop stops the schedule and returns the report. It does not revert an active fault.
 func (r *Run) Stop() Report {
 	r.cancel()
 	r.wg.Wait()
@@ -84,7 +84,7 @@ func (r *Run) Stop() Report {
 	return r.report
 }
 
-// play plays one round. It fails when ctx ends.
+// play runs one round. It returns an error if ctx is done.
 func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 	roles, err := r.awaitRoles(ctx)
 	if err != nil {
@@ -114,8 +114,8 @@ func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
 	return ctx.Err()
 }
 
-// awaitRoles waits until all servers serve, and returns their numbers by role. The command may have
-// injected a fault of its own, and one more could cost the quorum.
+// awaitRoles waits until all servers are healthy and returns their IDs by role. The command under test may
+// have injected its own fault, and adding another could break the quorum.
 func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
 	for {
 		status, err := r.cluster.Status(ctx)
@@ -131,7 +131,8 @@ func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
 	}
 }
 
-// rolesOf returns the numbers of the servers by role, or nil unless one leads and all others follow.
+// rolesOf returns the server IDs by role. It returns nil unless there is one leader, all other servers are
+// followers, and no link has a fault.
 func rolesOf(status localcluster.Status) map[string]string {
 	roles := make(map[string]string)
 	followers := 0
@@ -152,7 +153,7 @@ func rolesOf(status localcluster.Status) map[string]string {
 	return roles
 }
 
-// recordLeaders records the servers that have become leader since the last look.
+// recordLeaders records the servers that have become leader since the last poll.
 func (r *Run) recordLeaders(ctx context.Context) {
 	status, err := r.cluster.Status(ctx)
 	if err != nil {
@@ -160,7 +161,7 @@ func (r *Run) recordLeaders(ctx context.Context) {
 	}
 	for _, n := range status.Nodes {
 		if n.State == "paused" || n.State == "unreachable" {
-			continue // it may still lead afterwards
+			continue // it may still be the leader when it responds again
 		}
 		leads := n.State == "leader"
 		if leads && !r.leaders[n.ID] {

@@ -1,8 +1,10 @@
-// Package chaos draws schedules of faults from a seed, and plays them on a local cluster.
+// Package chaos generates random fault schedules from a seed and runs them against a local cluster. Pass a
+// [Mix] such as [Minority] to [Schedule], run the result with [Start], and collect the report with
+// [Run.Stop].
 //
-// A schedule names servers by role, because the servers decide which of them leads. So a seed repeats what
-// happens to the leader and to the followers, and for how long. The timing of clients and servers differs
-// from run to run.
+// A schedule identifies servers by role, because the outcome of elections cannot be controlled. The same seed
+// therefore reproduces the faults applied to the leader and the followers, and their durations. The timing of
+// clients and servers still varies between runs.
 package chaos
 
 import (
@@ -13,7 +15,7 @@ import (
 	"time"
 )
 
-// Kind is what a fault does to its servers.
+// Kind is the type of a fault.
 type Kind string
 
 // The kinds of faults.
@@ -21,8 +23,8 @@ const (
 	Kill      Kind = "kill"
 	Restart   Kind = "restart"
 	Pause     Kind = "pause"
-	Isolate   Kind = "isolate"   // from all other servers, and from each other
-	Partition Kind = "partition" // from all other servers
+	Isolate   Kind = "isolate"   // cuts the servers off from the rest and from each other
+	Partition Kind = "partition" // cuts the servers off from the rest, as a group
 )
 
 // Fault is one step of a schedule.
@@ -30,7 +32,7 @@ type Fault struct {
 	Kind    Kind
 	Servers []string      // selectors of package localcluster, or [Follower]
 	OneWay  bool          // only the messages from these servers are lost
-	Lasts   time.Duration // until the next step
+	Lasts   time.Duration // time until the next step
 }
 
 func (f Fault) String() string {
@@ -41,20 +43,20 @@ func (f Fault) String() string {
 	return text
 }
 
-// Follower names a follower by its place among the followers, from 0.
+// Follower returns the role name of the follower with the given zero-based index, such as "follower A".
 func Follower(place int) string { return fmt.Sprint("follower ", string(rune('A'+place))) }
 
-// Round is a number of faults that add up and end together.
+// Round is a sequence of faults that accumulate and are then reverted together.
 type Round struct {
 	Faults    []Fault
-	HealFirst bool          // links and paused servers come back before killed servers
-	Rest      time.Duration // without faults, from the moment when all servers serve again
+	HealFirst bool          // restore links and resume paused servers before restarting killed servers
+	Rest      time.Duration // fault-free period after all servers have recovered
 }
 
-// Mix draws the round with a number, from 0.
+// Mix generates a random round. Rounds are numbered from 0.
 type Mix func(rng *rand.Rand, round int) Round
 
-// Schedule yields rounds without end: the same ones for the same seed and mix.
+// Schedule yields an infinite sequence of rounds, determined by seed and mix.
 func Schedule(seed uint64, mix Mix) iter.Seq[Round] {
 	return func(yield func(Round) bool) {
 		rng := rand.New(rand.NewPCG(seed, 0))
@@ -69,9 +71,9 @@ func Schedule(seed uint64, mix Mix) iter.Seq[Round] {
 // MinSize is the size of the smallest ensemble that has a minority.
 const MinSize = 3
 
-// Minority is the mix that a correct client must survive: one fault at a time, on less than half of the
-// servers. Each fault is much shorter than the stall that a lock holder survives, and each rest lets it
-// confirm its lease. cuts says whether the engine can cut links.
+// Minority returns a mix that any correct client must survive: one fault at a time, affecting fewer than half
+// of the servers. Each fault is much shorter than the outage that a lock holder tolerates, and each rest
+// period lets the lock holder renew its lease. Set cuts if the engine can cut links.
 func Minority(size int, cuts bool) Mix {
 	kinds := []Kind{Kill, Pause}
 	if cuts {
@@ -80,19 +82,20 @@ func Minority(size int, cuts bool) Mix {
 	return func(rng *rand.Rand, round int) Round {
 		f := Fault{Kind: Pick(rng, kinds), Servers: minority(rng, size)}
 		switch {
-		case round == 0: // a short command sees a fault end, too
+		case round == 0: // keep the first fault brief, so that a short command also sees a recovery
 			f.Lasts = Between(rng, 50, 200)
 		case rng.IntN(8) == 0:
 			f.Lasts = Between(rng, 2000, 3000)
 		default:
 			f.Lasts = Between(rng, 100, 1200)
 		}
-		// A start waits for a quorum. Before the heal, it would keep a paused leader paused for all of syncLimit.
+		// Heal first, because starting servers waits for a quorum. With the leader still paused, that wait
+		// would last for all of syncLimit.
 		return Round{Faults: []Fault{f}, HealFirst: true, Rest: Between(rng, 250, 600)}
 	}
 }
 
-// minority names less than half of the servers, with the leader in every second case.
+// minority picks the roles of fewer than half of the servers. It includes the leader half of the time.
 func minority(rng *rand.Rand, size int) []string {
 	count := 1 + rng.IntN((size-1)/2)
 	var servers []string
@@ -105,10 +108,10 @@ func minority(rng *rand.Rand, size int) []string {
 	return servers
 }
 
-// Pick draws one of some values.
+// Pick returns a random element of values.
 func Pick[T any](rng *rand.Rand, values []T) T { return values[rng.IntN(len(values))] }
 
-// Between draws a time between two numbers of milliseconds.
+// Between returns a random duration in the range [least, most) milliseconds.
 func Between(rng *rand.Rand, least, most int) time.Duration {
 	return time.Duration(least+rng.IntN(most-least)) * time.Millisecond
 }

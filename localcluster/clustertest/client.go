@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// Patience limits the wait for a condition that must come true, on the slowest machine.
+// Patience is the timeout for conditions that a test expects to become true. It is long enough for very slow
+// machines.
 const Patience = 3 * time.Minute
 
 // Shortest is a session timeout below the minimum, so the servers grant their minimum.
@@ -39,7 +40,7 @@ func First(servers string) string {
 	return addr
 }
 
-// Dial opens a session that ends with the test. The session timeout is 30 s unless one is given.
+// Dial opens a session that is closed when the test finishes. The session timeout defaults to 30s.
 func Dial(t testing.TB, servers string, timeout ...time.Duration) *ops.Conn {
 	t.Helper()
 	session := 30 * time.Second
@@ -54,7 +55,8 @@ func Dial(t testing.TB, servers string, timeout ...time.Duration) *ops.Conn {
 	return c
 }
 
-// Until waits until ok returns true. what names the condition for the failure message.
+// Until polls ok until it returns true, and fails the test after [Patience]. The what argument describes the
+// condition in the failure message.
 func Until(t testing.TB, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(Patience); !ok(); time.Sleep(5 * time.Millisecond) {

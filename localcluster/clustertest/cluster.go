@@ -24,9 +24,9 @@ func spec(n int) localcluster.Spec {
 	return localcluster.Spec{Size: n, Engine: Engine(), Dist: os.Getenv("ZOOCTL_TEST_DIST")}
 }
 
-// Cluster starts n servers as separate processes, which can be killed, paused and isolated, and returns them
-// with their addresses. They end with the test. Their engine is [Engine]. The TestMain of the program must
-// call [Main].
+// Cluster starts n servers as separate processes, which can be killed, paused and isolated. It returns the
+// cluster and its connection string. The servers use [Engine] and are removed when the test finishes.
+// TestMain must call [Main].
 func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
@@ -45,15 +45,15 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 	return cluster, strings.Join(status.Servers, ",")
 }
 
-// idle holds the running ensembles that no test uses, by size, because a Java ensemble takes seconds to start.
-// They end with the process.
+// idleEnsembles is a pool of unused running ensembles, keyed by size. They are reused because a Java ensemble
+// takes seconds to start, and they exit with this process.
 var idle struct {
 	mu  sync.Mutex
 	all map[int][]string
 }
 
-// shared returns a running ensemble without any znodes but those of the servers. After the test, other tests
-// use it.
+// borrowEnsemble takes an ensemble from the pool, or starts one, and deletes all znodes except /zookeeper.
+// The ensemble returns to the pool when the test finishes.
 func shared(t testing.TB, n int) (servers string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)

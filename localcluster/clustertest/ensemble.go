@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/ops/reexec"
 )
 
-// Ensemble is a ZooKeeper ensemble that ends with its test. Its methods return when their effect is visible,
-// and fail the test if that does not happen. Only the goroutine of the test may call them.
+// Ensemble is a ZooKeeper ensemble that is removed when its test finishes. Its methods wait until their
+// effect is visible, and fail the test on error. They must be called from the test's goroutine.
 //
-// Servers are named by number, from 1, or as leader, followers, one, minority, majority or all.
+// Select servers by ID, starting at "1", or as "leader", "followers", "one", "minority", "majority" or "all".
 type Ensemble struct {
 	t       testing.TB
 	cluster *localcluster.Cluster
@@ -42,8 +42,8 @@ func Super(user, password string) Option {
 // TLS adds a TLS port for clients to each server; see [Ensemble.TLS].
 func TLS() Option { return func(s *localcluster.Spec) { s.TLS = true } }
 
-// New starts an ensemble and returns when all of its servers serve. It is removed at the end of the test, and
-// at the end of the test's process, even by SIGKILL. The program's TestMain must call [Main].
+// New starts an ensemble and waits until all its servers are ready. The ensemble is removed when the test
+// finishes or the test process exits, even on SIGKILL. TestMain must call [Main].
 func New(t testing.TB, opts ...Option) *Ensemble {
 	t.Helper()
 	s := spec(1)
@@ -86,13 +86,13 @@ func (e *Ensemble) TLS() (servers string, config *tls.Config) {
 	return strings.Join(e.secure, ","), config
 }
 
-// Connect opens a session that ends with the test. The session timeout is optional.
+// Connect opens a session that is closed when the test finishes. The session timeout defaults to 30s.
 func (e *Ensemble) Connect(timeout ...time.Duration) *ops.Conn {
 	e.t.Helper()
 	return Dial(e.t, e.Servers(), timeout...)
 }
 
-// Kill ends servers with SIGKILL.
+// Kill terminates servers with SIGKILL.
 func (e *Ensemble) Kill(servers ...string) { e.t.Helper(); e.do(e.cluster.Kill, servers) }
 
 // Start starts stopped servers with their data.

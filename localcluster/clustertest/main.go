@@ -6,8 +6,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// Main runs the tests of a program and returns its exit status. The servers are processes of the same program,
-// so TestMain must call it:
+// Main runs the tests and returns the exit code. Servers are started by re-executing the test binary, so
+// TestMain must call Main:
 //
 //	func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 func Main(m *testing.M) int {

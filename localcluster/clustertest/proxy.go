@@ -12,14 +12,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Proxy stands between clients and an [Ensemble]. It traces their requests, and disturbs those that a rule names.
+// Proxy sits between clients and an [Ensemble]. It traces requests and injects faults into the requests that
+// match a rule.
 type Proxy struct {
 	t     testing.TB
 	proxy *fixture.Proxy
 }
 
-// Proxy starts a proxy that ends with the test. If the test fails, its log gets the end of the trace. Give each
-// client a proxy of its own to disturb only some of them.
+// Proxy starts a proxy that is closed when the test finishes. If the test fails, the tail of the trace is
+// written to the test log. To inject faults for only some clients, give each client its own proxy.
 func (e *Ensemble) Proxy() *Proxy {
 	t := e.t
 	t.Helper()
@@ -47,16 +48,18 @@ func (p *Proxy) Servers() string { return strings.Join(p.Addresses(), ",") }
 // Addresses returns the proxy's address for each server.
 func (p *Proxy) Addresses() []string { return p.proxy.Addresses() }
 
-// Connect opens a session through the proxy that ends with the test. The session timeout is optional.
+// Connect opens a session through the proxy and closes it when the test finishes. The session timeout
+// defaults to 30s.
 func (p *Proxy) Connect(timeout ...time.Duration) *ops.Conn {
 	p.t.Helper()
 	return Dial(p.t, p.Servers(), timeout...)
 }
 
-// TraceLine is a line that 'zooctl proxy' would print. A multi has one for itself, and one for each part.
+// TraceLine is a line that 'zooctl proxy' would print. A multi request produces one line, plus one for each
+// of its operations.
 type TraceLine struct {
 	Time             time.Time
-	Session          int64 // 0 until the server has named it
+	Session          int64 // 0 until the server has assigned a session ID
 	Op, Path, Result string
 
 	text string
@@ -65,7 +68,7 @@ type TraceLine struct {
 // String returns the whole line, with its latency and details.
 func (l TraceLine) String() string { return l.text }
 
-// Trace returns what has passed so far, without pings. Of a long trace it has about the last 30,000 events.
+// Trace returns the traffic so far, excluding pings. Only about the last 30,000 events are kept.
 func (p *Proxy) Trace() (lines []TraceLine) {
 	events, _ := p.proxy.Trace(0)
 	for _, l := range fixture.Lines(events) {
@@ -74,14 +77,14 @@ func (p *Proxy) Trace() (lines []TraceLine) {
 	return lines
 }
 
-// Fault is a rule of a [Proxy].
+// Fault is a fault injection rule installed on a [Proxy].
 type Fault struct {
 	t    testing.TB
 	rule *fixture.Rule
 }
 
-// Fault adds a rule such as "lose-reply create /jobs/* once", in the words of zooctl's proxy. It holds until
-// [Fault.Remove] or the end of the test, and fails the test if it has not fired by then.
+// Fault adds a rule in the syntax of zooctl's proxy, such as "lose-reply create /jobs/* once". The rule is
+// active until [Fault.Remove] or the end of the test, and fails the test if it has not fired by then.
 func (p *Proxy) Fault(rule string) *Fault {
 	p.t.Helper()
 	return p.add(rule, false)
@@ -99,7 +102,7 @@ func (p *Proxy) add(text string, optional bool) *Fault {
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		p.t.Fatalf("the rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
-	p.t.Cleanup(func() { // before those of earlier clients, whose requests could fire the rule
+	p.t.Cleanup(func() { // runs before the cleanup of earlier clients, whose requests could fire the rule
 		p.t.Helper()
 		if err := rule.Remove(); err != nil && !p.t.Skipped() {
 			p.t.Error(err)
@@ -108,7 +111,7 @@ func (p *Proxy) add(text string, optional bool) *Fault {
 	return &Fault{p.t, rule}
 }
 
-// Wait returns when the rule has fired. It ends the test after the timeout, by default 30 s.
+// Wait blocks until the rule has fired. It fails the test after the timeout, which defaults to 30s.
 func (f *Fault) Wait(timeout ...time.Duration) {
 	f.t.Helper()
 	limit := fixture.DefaultWait
@@ -120,7 +123,8 @@ func (f *Fault) Wait(timeout ...time.Duration) {
 	}
 }
 
-// Remove ends the rule, and fails the test if it never fired. A delay or a silence that has begun goes on.
+// Remove removes the rule and fails the test if a required rule never fired. A delay or silence fault that is
+// already in progress continues.
 func (f *Fault) Remove() {
 	f.t.Helper()
 	if err := f.rule.Remove(); err != nil {

@@ -20,6 +20,6 @@ func Sandbox() (conn *ops.Conn, stop func()) {
 	}
 	return conn, func() {
 		_ = conn.Close()
-		_ = cluster.Down(ctx, false) // it ends with this process at the latest
+		_ = cluster.Down(ctx, false) // on failure, the cluster is still removed when this process exits
 	}
 }

@@ -1,4 +1,5 @@
-// Package clustertest starts real ZooKeeper ensembles for Go tests, without Java.
+// Package clustertest starts real ZooKeeper ensembles for Go tests, without Java. Most programs need only
+// [New], [Start] and [Main]. The remaining helpers exist for zooctl's own tests.
 //
 //	func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 //
@@ -8,10 +9,10 @@
 //		zk.Kill("leader")
 //	}
 //
-// [New] returns when the servers serve. They can be killed, paused and isolated, and sessions can be expired.
-// The ensemble and its files are removed at the end of the test, and also if its process is killed.
+// [New] returns when the servers are ready. They can be killed, paused and isolated, and sessions can be
+// expired. The ensemble and its files are removed when the test finishes, even if the test process is killed.
 //
-// [Ensemble.Proxy] traces the requests of clients, and disturbs those that a rule names:
+// [Ensemble.Proxy] traces client requests and injects faults into the requests that match a rule:
 //
 //	proxy := zk.Proxy()
 //	service := Connect(proxy.Servers())
@@ -20,8 +21,6 @@
 // [Start] runs embedded servers in the test's own process. They need no TestMain and cannot be killed.
 //
 // With ZOOCTL_TEST_ENGINE=apache, the same tests run on an installed Apache ZooKeeper.
-//
-// Most programs need only [New], [Start] and [Main]. The other functions serve zooctl's own tests.
 package clustertest
 
 import (
@@ -72,7 +71,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = remove() }) // runs after the servers have stopped; if it fails, the next TempDir removes the folder
+	t.Cleanup(func() { _ = remove() }) // runs after the servers have stopped; on failure, the next TempDir call removes the directory
 	for i := range n {
 		cfg := server.Config{
 			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: inner[i], Secret: secret,
@@ -107,6 +106,7 @@ func listen(t testing.TB) net.Listener {
 	return l
 }
 
-// sharedProcessTick is for servers that share the Go scheduler with their tests. Busy tests can delay a
-// leader's messages for longer than the usual election timeout, and an election cuts pending writes.
+// sharedProcessTick is the longer Raft tick for servers that share the Go scheduler with their tests. Busy
+// tests can delay a leader's messages beyond the usual election timeout, and an election interrupts pending
+// writes.
 const sharedProcessTick = 100 * time.Millisecond

@@ -26,10 +26,10 @@ const DefaultAdminInterval = 5 * time.Minute
 
 // Limits for a client of the AdminServer.
 const (
-	adminHeader  = 10 * time.Second // to receive the header of a request
+	adminHeader  = 10 * time.Second // for reading a request header
 	adminIdle    = 30 * time.Second // between requests, and between parts of a body; as in Apache ZooKeeper
 	adminHeaders = 8 << 10          // bytes
-	adminEnd     = time.Second      // for running requests when the server stops
+	adminEnd     = time.Second      // for in-flight requests when the server stops
 )
 
 // admin answers the requests to /commands, like the AdminServer of Apache ZooKeeper 3.9.
@@ -38,7 +38,7 @@ type admin struct {
 	snapshot, mayPut limiter // rate limits of the commands snapshot and restore
 }
 
-// webServer is an HTTP server of this ZooKeeper server.
+// webServer returns an HTTP server for h that applies the limits above.
 func (s *Server) webServer(h http.Handler) *http.Server {
 	return &http.Server{
 		Handler: h, ReadHeaderTimeout: adminHeader, ReadTimeout: adminIdle, WriteTimeout: adminIdle, IdleTimeout: adminIdle, MaxHeaderBytes: adminHeaders,
@@ -62,7 +62,7 @@ func (s *Server) serveWeb() {
 		}
 		srv := s.webServer(h)
 		s.web = append(s.web, srv)
-		s.wg.Go(func() { // ends with stopWeb, which closes the listener
+		s.wg.Go(func() { // returns when stopWeb closes the listener
 			if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 				s.cfg.logf("admin: %v", err)
 			}
@@ -79,13 +79,13 @@ func (s *Server) serveWeb() {
 	add(s.cfg.Metrics, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveMetrics(registry, w, r) }))
 }
 
-// stopWeb stops the HTTP servers and gives running requests adminEnd to finish.
+// stopWeb stops the HTTP servers and gives in-flight requests adminGracePeriod to finish.
 func (s *Server) stopWeb() {
 	ctx, cancel := context.WithTimeout(context.Background(), adminEnd)
 	defer cancel()
 	for _, srv := range s.web {
 		if srv.Shutdown(ctx) != nil {
-			_ = srv.Close() // adminEnd is over
+			_ = srv.Close() // the grace period has expired
 		}
 	}
 }
@@ -108,14 +108,14 @@ func serveMetrics(registry *metrics.Registry, w http.ResponseWriter, r *http.Req
 
 // response is the answer to a command.
 type response struct {
-	status int // 0 is 200
+	status int // HTTP status; 0 means 200
 	fields object
 	header map[string]string
-	stream func(w io.Writer) error // instead of the fields
+	stream func(w io.Writer) error // if set, writes the body instead of fields
 }
 
-// ServeHTTP answers one request. An unknown command or a missing leader is no HTTP error: it is in the
-// answer's field error.
+// ServeHTTP handles one request. An unknown command or a missing leader is reported in the "error" field of a
+// 200 response.
 func (a *admin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	name, ok := strings.CutPrefix(r.URL.Path, a.s.cfg.AdminPath)
 	if !ok || (name != "" && name[0] != '/') {
@@ -142,7 +142,7 @@ func (a *admin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.write(w, r, a.run(name, w, r))
 }
 
-// index lists the commands by their first names.
+// index writes an HTML page that links to each command by its primary name.
 func (a *admin) index(w http.ResponseWriter) {
 	names := make([]string, len(commands))
 	for i, c := range commands {
@@ -199,7 +199,6 @@ func finish(fields object, name string) object {
 	return fields
 }
 
-// write sends an answer.
 func (a *admin) write(w http.ResponseWriter, r *http.Request, res response) {
 	for k, v := range res.header {
 		w.Header().Set(k, v)

@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// authorize checks whether the header Authorization of a request proves an identity with all permissions on the
-// root: "digest USER:PASSWORD", or "ip" for the address of the client. The texts and codes are those of Apache
-// ZooKeeper.
+// authorize checks that the Authorization header identifies a client with all permissions on the root znode.
+// The header is "digest USER:PASSWORD", or "ip" to use the client's address. Messages and status codes match
+// Apache ZooKeeper.
 func (a *admin) authorize(r *http.Request) (status int, why string) {
 	header := r.Header.Get("Authorization")
 	if header == "" {
@@ -34,7 +34,7 @@ func (a *admin) authorize(r *http.Request) (status int, why string) {
 	return http.StatusOK, ""
 }
 
-// identities returns the identities that a header proves.
+// identities authenticates an Authorization header sent from the given address.
 func (a *admin) identities(header, from string) (wire.Identities, bool) {
 	scheme, secret, both := strings.Cut(header, " ")
 	switch {

@@ -9,16 +9,16 @@ import (
 	"strconv"
 )
 
-// command is one of the AdminServer's.
+// command describes an AdminServer command.
 type command struct {
-	names   []string // the answer shows the first one
-	serving bool     // needs a leader
-	auth    bool     // needs every permission on the root
+	names   []string // primary name, followed by aliases
+	serving bool     // available only while the server is serving
+	auth    bool     // requires all permissions on the root znode
 	get     func(*admin, *http.Request) response
-	post    func(*admin, http.ResponseWriter, *http.Request) response // instead of get
+	post    func(*admin, http.ResponseWriter, *http.Request) response // set instead of get for POST commands
 }
 
-// commands are those of Apache ZooKeeper 3.9.
+// commands lists the AdminServer commands of Apache ZooKeeper 3.9.
 var commands = []command{
 	{names: []string{"configuration", "conf", "config"}, serving: true, get: fields((*Server).adminConf)},
 	{names: []string{"connection_stat_reset", "crst"}, serving: true, get: fields(func(s *Server) object { s.resetConnections(); return nil })},
@@ -42,7 +42,7 @@ var commands = []command{
 	{names: []string{"snapshot", "snap"}, serving: true, auth: true, get: (*admin).takeSnapshot},
 	{names: []string{"stat_reset", "srst"}, serving: true, get: fields(func(s *Server) object { s.resetStats(); return nil })},
 	{names: []string{"stats", "stat"}, serving: true, get: fields(func(s *Server) object { return append(s.adminStats(), s.adminConnections(true)...) })},
-	{names: []string{"system_properties", "sysp"}, get: fields(func(*Server) object { return nil })}, // only a Java virtual machine has them
+	{names: []string{"system_properties", "sysp"}, get: fields(func(*Server) object { return nil })}, // empty, because there is no JVM
 	{names: []string{"voting_view"}, serving: true, get: fields((*Server).adminVoters)},
 	{names: []string{"watch_summary", "wchs"}, serving: true, get: fields((*Server).adminWatchSummary)},
 	{names: []string{"watches", "wchc"}, serving: true, get: fields((*Server).adminWatches)},
@@ -58,7 +58,7 @@ func commandNamed(name string) (command, bool) {
 	return commands[i], true
 }
 
-// fields makes a command from a function that returns the fields of its answer.
+// fields adapts a function that returns response fields into a GET handler.
 func fields(f func(*Server) object) func(*admin, *http.Request) response {
 	return func(a *admin, _ *http.Request) response { return response{fields: f(a.s)} }
 }
@@ -112,7 +112,7 @@ func (s *Server) adminDump() object {
 	return object{{"expiry_time_to_session_ids", byKey(s.expiries())}, {"session_id_to_ephemeral_paths", byKey(ephemerals)}}
 }
 
-// byKey makes an object of a map to lists, in the order of its keys.
+// byKey converts a map of slices to a JSON object with sorted keys.
 func byKey[K int64 | string, V any](m map[K][]V) object {
 	o := make(object, 0, len(m))
 	for _, k := range sortedKeys(m) {

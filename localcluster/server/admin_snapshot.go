@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 )
 
-// snapshotPattern names the file that a snapshot is kept in while it is sent.
+// snapshotPattern is the name pattern for the temporary file that holds a snapshot during a download.
 const snapshotPattern = "admin-snapshot-*.tmp"
 
 // maxRestore limits the size of a restored snapshot in bytes. The snapshot becomes one entry of the log.
@@ -26,7 +26,7 @@ const maxRestore = 60 << 20
 // restoreTime limits the wait until a restored snapshot is applied.
 const restoreTime = 30 * time.Second
 
-// limiter permits one request in each interval, like that of Apache ZooKeeper.
+// limiter is a rate limiter that allows one request per interval, as in Apache ZooKeeper.
 type limiter struct {
 	every time.Duration
 	mu    sync.Mutex
@@ -84,7 +84,8 @@ func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, err
 		_ = write(failingWriter{err}) // releases the snapshot
 		return nil, 0, err
 	}
-	// Without a name, the file cannot outlast the response or a crash. Windows refuses, and drop removes it.
+	// Unlink the file now, so that it cannot outlive the response or a crash. This fails on Windows, where
+	// closeAndRemove deletes it later.
 	_ = os.Remove(f.Name())
 	err = write(f)
 	size := int64(0)
@@ -133,7 +134,7 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 	return response{fields: object{{"last_zxid", zxid}}}
 }
 
-// putBack reads a snapshot, checks that it is complete, and proposes it.
+// restoreFromRequest reads a snapshot from the request body, validates it, and restores it on all servers.
 func (a *admin) putBack(w http.ResponseWriter, r *http.Request) (int64, error) {
 	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestore), http.NewResponseController(w)})
 	if err != nil {
@@ -147,7 +148,7 @@ func (a *admin) putBack(w http.ResponseWriter, r *http.Request) (int64, error) {
 	return a.s.restoreAll(ctx, body)
 }
 
-// deadlineReader reads for as long as the client keeps sending.
+// deadlineReader is a reader that extends the deadline as long as the client keeps sending.
 type deadlineReader struct {
 	r    io.Reader
 	ctrl *http.ResponseController

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// slowSync is the duration from which Apache ZooKeeper counts an fsync as slow.
+// slowSync is the threshold above which Apache ZooKeeper counts an fsync as slow.
 const slowSync = time.Second
 
 func (s *Server) adminStats() object {
@@ -60,8 +60,8 @@ func (s *Server) adminLeader() object {
 	return object{{"is_leader", st.Leader == st.ID}, {"leader_id", st.Leader}, {"leader_ip", ip}}
 }
 
-// adminVoters returns the voters. The client address of another server is in the answer if the configuration
-// has it.
+// adminVoters returns the voting members. Other servers' client addresses are included only if they are
+// configured.
 func (s *Server) adminVoters() object {
 	voters := object{}
 	if !s.isStandalone() {
@@ -85,7 +85,7 @@ func (s *Server) adminVoters() object {
 	return object{{"current_config", voters}}
 }
 
-// adminObservers returns the observers that follow the leader. Other servers than the leader return none.
+// adminObservers returns the observers that follow this server. The list is empty except on the leader.
 func (s *Server) adminObservers() object {
 	all := list{}
 	learners, _ := s.node.Learners()
@@ -118,7 +118,7 @@ func (s *Server) adminZab() object {
 	}...)
 }
 
-// addressOf returns an address in the form of Apache ZooKeeper, where a server may have several.
+// addressOf formats addr like Apache ZooKeeper, which allows several addresses per server.
 func addressOf(addr string) object {
 	host, port, _ := net.SplitHostPort(addr) // a member's address has both
 	n, _ := strconv.Atoi(port)

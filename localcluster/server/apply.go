@@ -11,13 +11,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// manyTouched is the number of connections above which the applying goroutine
-// leaves all sending to others: one change with thousands of watchers must not
-// hold up the ensemble's heartbeats.
+// maxDirectFlushes is the most connections that the applying goroutine writes to itself after an entry.
+// Beyond that, the outboxes send in the background, so that a change with thousands of watchers does not
+// delay Raft heartbeats.
 const manyTouched = 64
 
-// txnHeader is the number of bytes before the identities and the body of a proposal: session, connection,
-// sequence number, operation, rules, length of the identities.
+// txnHeader is the size of a proposal's fixed header: session ID, connection nonce, sequence number,
+// operation, rules, and length of the identities. The identities and the body follow it.
 const txnHeader = 8 + 8 + 4 + 4 + 1 + 2
 
 // maxWho limits the encoded identities of one connection, in bytes.
@@ -45,7 +45,7 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 	t.Seq = binary.BigEndian.Uint32(b[16:])
 	t.Op = wire.Op(binary.BigEndian.Uint32(b[20:]))
 	t.Rules = tree.Rules(b[24])
-	length := int(binary.BigEndian.Uint16(b[25:])) // of the identities
+	length := int(binary.BigEndian.Uint16(b[25:])) // length of the identities
 	if b = b[txnHeader:]; len(b) < length {
 		return false
 	}
@@ -56,7 +56,7 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 // propose sends a transaction to the log. The leader adds the time.
 func (s *Server) propose(t *tree.Txn) error { return s.node.Propose(encodeTxn(t)) }
 
-// machine is the interface of the Server to the log.
+// machine adapts Server to [consensus.Machine].
 type machine Server
 
 // Apply applies one entry and answers the writes in it that came from clients of this server.
@@ -69,7 +69,7 @@ func (m *machine) Apply(e consensus.Entry) {
 	s.mu.Lock()
 	for _, p := range e.Payloads {
 		if !decodeTxn(p, &txn) {
-			continue // this server proposes no such writes
+			continue // malformed; servers never propose such a payload
 		}
 		if txn.Op == wire.OpRestore {
 			cut = s.restored(&txn, now) || cut
@@ -136,7 +136,7 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 		c.complete(txn, res, now)
 		s.touch(c)
 	}
-	if res.Closed != 0 && txn.Conn == 0 { // expired: the client must notice
+	if res.Closed != 0 && txn.Conn == 0 { // the session expired, so disconnect its client
 		if c := s.conn(binary.BigEndian.Uint64(txn.Body)); c != nil {
 			c.closeNow()
 		}
@@ -151,8 +151,8 @@ func (s *Server) touch(c *conn) {
 	}
 }
 
-// complete answers a write of this connection, and the reads after it up to
-// the next write. The caller holds the tree's lock.
+// complete replies to the connection's oldest pending write and to the reads queued directly behind it. The
+// caller holds the tree lock.
 func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -231,8 +231,8 @@ func (c *conn) answer(r request, res *tree.Result) {
 	}
 }
 
-// Snapshot marks the present state of the tree and returns a function that writes it in pieces while further
-// entries are applied. It writes none of them with the lock held.
+// Snapshot captures the current state of the tree and returns a function that writes it in chunks while
+// further entries are applied. The tree lock is released between chunks.
 func (m *machine) Snapshot() func(io.Writer) error {
 	s := (*Server)(m)
 	write, zxid := s.snapshot(true)
@@ -240,8 +240,9 @@ func (m *machine) Snapshot() func(io.Writer) error {
 	return write
 }
 
-// snapshot returns a function that writes the present state, and the zxid of that state. Any goroutine may
-// call it at any time. Snapshots that leave this server have no session passwords.
+// snapshot returns a function that writes the current state, and the zxid of that state. It is safe for
+// concurrent use. If passwords is false, session passwords are omitted, as required for AdminServer
+// downloads.
 func (s *Server) snapshot(passwords bool) (write func(io.Writer) error, zxid int64) {
 	s.mu.Lock()
 	snap := s.tree.Snapshot()

@@ -20,7 +20,7 @@ const (
 	schemeSuper  = "super"
 )
 
-// rules returns the settings that go with every write of this server's clients.
+// rules returns the configuration flags that this server attaches to each client write.
 func (cfg *Config) rules() tree.Rules {
 	var r tree.Rules
 	for _, x := range []struct {
@@ -46,7 +46,7 @@ func addressIdentity(nc net.Conn) wire.Identities {
 	return wire.Identities{{Scheme: schemeIP, ID: a.AddrPort().Addr().Unmap().String()}}
 }
 
-// identities returns the identities that the connection has proved.
+// identities returns the connection's authenticated identities.
 func (c *conn) identities() wire.Identities {
 	var ids wire.Identities
 	d := wire.NewDecoder(*c.encodedIDs.Load())
@@ -60,7 +60,7 @@ func (c *conn) setIdentities(ids wire.Identities) {
 	c.encodedIDs.Store(&encodedIDs)
 }
 
-// addIdentities adds identities, and reports whether they fit into the limit.
+// addIdentities adds identities to the connection. It returns false if they would exceed maxIdentitiesSize.
 func (c *conn) addIdentities(more ...wire.Identity) bool {
 	ids := c.identities()
 	for _, id := range more {
@@ -75,8 +75,8 @@ func (c *conn) addIdentities(more ...wire.Identity) bool {
 	return true
 }
 
-// auth adds an identity to the connection, or answers AuthFailed and closes it. The reply overtakes those to
-// earlier requests. Later requests have the identity.
+// auth adds an identity to the connection, or replies with AuthFailed and closes it. The reply may overtake
+// replies to earlier requests. The identity applies only to later requests.
 func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.AuthRequest
 	r.Decode(d)
@@ -100,7 +100,7 @@ func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	return true
 }
 
-// digest returns the identities that user:password proves.
+// digest returns the identities granted by a user:password pair.
 func (s *Server) digest(pair string) wire.Identities {
 	id := wire.Identity{Scheme: schemeDigest, ID: digestOf(pair)}
 	if id.ID == s.cfg.SuperDigest {
@@ -109,7 +109,7 @@ func (s *Server) digest(pair string) wire.Identities {
 	return wire.Identities{id}
 }
 
-// digestOf is the id of the scheme digest for user:password.
+// digestOf returns the digest ID (user:hash) for user:password.
 func digestOf(pair string) string {
 	user, _, _ := strings.Cut(pair, ":")
 	sum := sha1.Sum([]byte(pair)) //nolint:gosec // see above

@@ -17,7 +17,7 @@ func (s *Server) clientListener() net.Listener {
 	return s.client
 }
 
-// clientAddress returns the address for clients: the one without TLS, if there is one.
+// clientAddress returns the plaintext client address, or the TLS address if there is no plaintext port.
 func (s *Server) clientAddress() string {
 	if l := s.clientListener(); l != nil {
 		return l.Addr().String()
@@ -25,9 +25,9 @@ func (s *Server) clientAddress() string {
 	return s.cfg.Secure.Addr().String()
 }
 
-// moveClients opens the client port that a reconfig has given to this server, and closes the old one. Connected
-// clients stay. A reconfig from before the start of this server is ignored, since the configuration of the start
-// is newer.
+// moveClientPort switches to the client port that a reconfig has assigned to this server. Existing
+// connections stay open. A reconfig that predates this server's start is ignored, because the startup
+// configuration is newer.
 func (s *Server) moveClients(members []Peer, stat *wire.Stat) {
 	if stat.Mtime < s.started.UnixMilli() {
 		return
@@ -43,7 +43,7 @@ func (s *Server) moveClients(members []Peer, stat *wire.Stat) {
 func (s *Server) listenAt(addr string) {
 	old := s.clientListener()
 	if old == nil {
-		return // a reconfig opens no port without TLS on a server that has none
+		return // a reconfig must not open a plaintext port on a TLS-only server
 	}
 	was, ok := old.Addr().(*net.TCPAddr)
 	host, port, err := net.SplitHostPort(addr)
@@ -51,7 +51,7 @@ func (s *Server) listenAt(addr string) {
 		return // the member has no client address
 	}
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
-		host = was.IP.String() // the same interface as before, not all of them
+		host = was.IP.String() // keep the current interface instead of listening on all
 	}
 	addr = net.JoinHostPort(host, port)
 	if addr == was.String() {
@@ -69,7 +69,7 @@ func (s *Server) listenAt(addr string) {
 		return
 	}
 	s.client = l
-	s.wg.Go(func() { s.accept(l) }) // ends with the listener
-	_ = old.Close()                 // accept ends
+	s.wg.Go(func() { s.accept(l) }) // returns when l is closed
+	_ = old.Close()                 // stops the old accept loop
 	s.cfg.logf("listening for clients on %s", l.Addr())
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Limits for the unread replies of one connection, so that a client that sends without reading costs a fixed
-// amount of memory and then has to wait.
+// Per-connection limits. They apply backpressure, so that a client that sends without reading uses a bounded
+// amount of memory.
 const (
 	maxUnsent = 4 << 20 // bytes of replies that the client has not read
 	flushAt   = 64 << 10
@@ -27,44 +27,44 @@ const (
 // that applies entries.
 type conn struct {
 	s     *Server
-	nonce uint64 // unique in the ensemble: it tells which connection owns a session
+	nonce uint64 // connection ID, unique in the ensemble; identifies a session's owner
 	nc    net.Conn
 	out   *outbox
 
-	active         atomic.Bool   // the client was heard since the last touch was sent; see sweep
-	reconfigTerm   atomic.Uint64 // while a reconfig of this connection is under way: the term in which it was proposed; otherwise 0
+	active         atomic.Bool   // the client has sent something since the last activity report; see sweep
+	reconfigTerm   atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
 	readOnly       atomic.Bool   // a read-only session; see readsOnly
 	sid            atomic.Int64
 	received, sent atomic.Int64
-	timeout        atomic.Int32 // of the session, in milliseconds
+	timeout        atomic.Int32 // session timeout in milliseconds
 	since          time.Time
 
-	replied reply     // last reply. Owned by the reader, or by the applying goroutine while there is a queue
-	direct  connStats // requests answered by the reader; under the outbox's lock
+	replied reply     // owned by the reader goroutine, or by the applying goroutine while queue is not empty
+	direct  connStats // requests answered by the reader goroutine; guarded by out.mu
 
-	encodedIDs atomic.Pointer[[]byte] // identities, encoded; the reader goroutine alone changes them
-	sasl       saslExchange           // the reader goroutine's
+	encodedIDs atomic.Pointer[[]byte] // encoded identities; written only by the reader goroutine
+	sasl       saslExchange           // owned by the reader goroutine
 
-	largestWrite int // bytes, among those since the queue was empty; owned by the reader goroutine
+	largestWrite int // size of the largest write since queue was last empty; owned by the reader goroutine
 
-	proposed bool   // proposals wait for flush; owned by the reader goroutine
-	txn      []byte // buffer of the last proposal; owned by the reader goroutine
+	proposed bool   // proposals are waiting to be flushed; owned by the reader goroutine
+	txn      []byte // reusable buffer for proposals; owned by the reader goroutine
 
-	ready chan struct{} // closed once the session is attached, or the connection is over
+	ready chan struct{} // closed when the handshake finishes or the connection closes
 
 	mu          sync.Mutex
-	queueShrunk sync.Cond // signalled when the queue shortens, or at the end
-	queue       []request // unanswered, in order; the first is always a write
-	queued      int       // bytes of queue
-	seq         uint32    // writes sent to the log
+	queueShrunk sync.Cond // signalled when the queue shrinks or the connection closes
+	queue       []request // unanswered requests, in order; the first is always a write
+	queued      int       // total size of queue, in bytes
+	seq         uint32    // sequence number of the last proposed write
 	hello       *wire.ConnectRequest
 	helloAt     time.Time
 	over        bool
 	isReady     bool
 
-	queuedSeen connStats // answered from the queue
+	queuedSeen connStats // requests answered from the queue
 
-	dirty bool // has replies to flush; of the applying goroutine alone
+	dirty bool // has replies to flush; owned by the applying goroutine
 }
 
 func (s *Server) newConn(nc net.Conn) *conn {
@@ -74,7 +74,7 @@ func (s *Server) newConn(nc net.Conn) *conn {
 	return c
 }
 
-// serve runs the connection until it ends.
+// serve is the reader goroutine. It returns when the connection closes.
 func (c *conn) serve() {
 	defer c.end()
 	br := bufio.NewReaderSize(socket.Reader(c.nc), 16<<10)
@@ -105,7 +105,7 @@ func (c *conn) serve() {
 	_ = c.nc.SetReadDeadline(time.Time{})
 	for {
 		if !wholeFrame(br) {
-			c.flush() // the next frame may be long in coming
+			c.flush() // the next read may block
 		}
 		c.awaitReader()
 		if frame, err = wire.ReadFrame(br, c.s.cfg.MaxFrame, frame); err != nil {
@@ -153,7 +153,7 @@ func (c *conn) handshake(frame []byte) bool {
 	return c.s.openSession(c, &req)
 }
 
-// request handles one frame and reports whether the connection continues.
+// request handles one frame and reports whether to keep the connection open.
 func (c *conn) request(frame []byte) bool {
 	var h wire.RequestHeader
 	d := wire.NewDecoder(frame)
@@ -186,7 +186,8 @@ func (c *conn) request(frame []byte) bool {
 	return ok
 }
 
-// submit proposes a write. It first takes a place in the queue, so that the reply cannot arrive before it.
+// submit proposes a write. It queues the request first, so that the result cannot arrive before the queue
+// entry exists.
 func (c *conn) submit(h wire.RequestHeader, body []byte, now time.Time) bool {
 	if !c.s.awaitLeader() {
 		return false
@@ -194,7 +195,7 @@ func (c *conn) submit(h wire.RequestHeader, body []byte, now time.Time) bool {
 	if !c.push(request{xid: h.Xid, op: h.Op, size: len(body) + 64, at: now}) {
 		return false
 	}
-	c.seq++ // this goroutine's alone after the handshake
+	c.seq++ // only the reader goroutine uses seq after the handshake
 	t := tree.Txn{Session: c.sid.Load(), Conn: c.nonce, Seq: c.seq, Op: h.Op, Rules: c.s.rules, Who: *c.encodedIDs.Load(), Body: body}
 	if h.Op == wire.OpReconfig {
 		return c.submitReconfig(&t)
@@ -239,7 +240,7 @@ func (c *conn) closeNow() {
 	c.out.close()
 }
 
-// markOver makes the connection take and answer no more requests. The caller holds c.mu.
+// markClosed stops the connection from accepting or answering requests. The caller holds c.mu.
 func (c *conn) markOver() {
 	if !c.over {
 		c.over = true
@@ -248,7 +249,7 @@ func (c *conn) markOver() {
 	}
 }
 
-// open ends the wait of the handshake. The caller holds c.mu.
+// finishHandshake records the outcome of the handshake and wakes the reader goroutine. The caller holds c.mu.
 func (c *conn) open(ok bool) {
 	select {
 	case <-c.ready:
@@ -258,7 +259,7 @@ func (c *conn) open(ok bool) {
 	}
 }
 
-// end is the last step of the reader goroutine. If the connection was closed in order, the outbox is still sent.
+// cleanup runs when the reader goroutine exits. On a graceful close, it drains the outbox first.
 func (c *conn) end() {
 	if c.out.ending() {
 		c.out.finish()
@@ -275,7 +276,7 @@ func (c *conn) countReceived(bytes int) {
 	c.s.stats.bytesReceived.Add(int64(bytes))
 }
 
-// noteDrop counts a connection that the client has closed without ending its session.
+// recordDrop counts a client that disconnected without closing its session.
 func (c *conn) noteDrop() {
 	c.mu.Lock()
 	over := c.over

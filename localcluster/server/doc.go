@@ -1,48 +1,47 @@
-// Package server is one embedded ZooKeeper server: it speaks the client
-// protocol on a socket and keeps a replica of the tree with its peers.
+// Package server implements the embedded ZooKeeper server. It serves the client protocol and replicates the
+// znode tree with its peers. Fill in a [Config], call [Start], and shut down with [Server.Stop]. To run a
+// whole ensemble, use package localcluster or clustertest.
 //
-// Each package below has one task. [consensus] replicates the log of writes to a quorum, [tree] is the state
-// machine that applies writes to znodes, [watch] is the table of watches, and [session] computes on the leader
-// when sessions expire. This package connects them to clients.
+// This package connects clients to its subpackages: [consensus] replicates the write log to a quorum, [tree]
+// is the state machine that applies writes to znodes, [watch] is the watch table, and [session] tracks
+// session expiry on the leader.
 //
 // Guarantees, as in Apache ZooKeeper:
 //
-//   - A write is answered by the server that the client is on, after a quorum
-//     has it on disk and after that server has applied it.
-//   - Replies of one connection come in the order of its requests. A read that
-//     follows a write of the same connection sees that write.
-//   - A client gets the event of a change before any reply that shows the
-//     change, and never after a reply that is older than the event.
-//   - The reply to a connect request follows the local application of the
-//     session, so that a new connection sees every write acknowledged before.
-//   - A server that has had no leader for longer than an election takes disconnects
-//     its clients, and answers four-letter words only.
+//   - A server acknowledges a write after a quorum has persisted it and the server itself has applied it.
+//   - Replies on a connection are in request order. A read sees all earlier writes from the same connection.
+//   - A client receives a watch event before any reply that reflects the change.
+//   - A server replies to a connect request only after applying the session's log entry, so a new connection
+//     sees every previously acknowledged write.
+//   - A server that has had no leader for longer than an election takes disconnects its clients, and answers
+//     only four-letter words.
 //
-// The server never repeats a write of unknown outcome, as after a new leader or a broken link to the leader. It
-// closes the connection, so that the client learns of it.
+// The server never retries a write whose outcome is unknown, for example after a leader change or a broken
+// link to the leader. It closes the connection instead, so the client sees a connection loss.
 //
-// Four-letter words, the commands of the AdminServer and the metrics for Prometheus have the texts, keys and names
-// of Apache ZooKeeper 3.9. The command restore goes through the log and changes every server; in Apache ZooKeeper
-// it changes only the server that receives it.
+// Four-letter words, AdminServer commands and Prometheus metrics use the same text, keys and names as Apache
+// ZooKeeper 3.9. The restore command goes through the log and changes every server; in Apache ZooKeeper it
+// changes only the server that receives it.
 //
-// The server trusts no length that it receives. A client that does not read its replies delays no
-// other, and the server never waits for a socket while it holds the lock of the tree.
+// The server validates every length that it receives. A client that does not read its replies cannot delay
+// other clients, and the server never blocks on a socket while holding the tree lock.
 //
 // # Where the design differs from Apache's
 //
-//   - A write carries the nonce of its connection and a sequence number. Forwarding to the leader is best effort,
-//     and a lost proposal is not always noticed. With the pair in the log, every server refuses a gap or a stale
-//     connection when it applies the entry.
-//   - Moving a session is an entry of the log, not a question to the leader. That costs a disk write for each
-//     reconnect, and all servers agree on which connection owns the session.
-//   - A reconfig stores its target in the tree, and the leader moves the members towards it. So the next leader
-//     continues if this one fails halfway. The last entry sets /zookeeper/config and answers the client.
-//   - When leadership is handed over, clients that wait for nothing stay connected, and their requests wait.
+//   - Each write carries a connection nonce and a sequence number. Forwarding to the leader is best effort,
+//     and a lost proposal is not always noticed. Because both values are in the log, every server rejects a
+//     write that follows a gap or comes from a stale connection.
+//   - Moving a session to a new connection is a log entry rather than a query to the leader. That costs a
+//     disk write per reconnect, but all servers agree on which connection owns the session.
+//   - A reconfig stores the target membership in the tree, and the leader works towards it step by step. If
+//     the leader fails halfway, the next leader continues. The final entry sets /zookeeper/config and
+//     triggers the reply.
+//   - During a leadership transfer, clients with no pending requests stay connected, and their new requests
+//     are held.
 //
 // # Locks
 //
-// The tree has one lock, held for writing while an entry is applied and for
-// reading while a read is answered. Below it, in this order: the table of
-// connections, a connection's queue, its outbox. A reply to a read enters the
-// outbox while the tree's lock is held, which is what orders it with events.
+// The tree has one lock, held for writing while an entry is applied and for reading while a read is answered.
+// The lock order is: tree, connection table, a connection's queue, its outbox. The reply to a read is added
+// to the outbox under the tree lock, which orders it relative to watch events.
 package server

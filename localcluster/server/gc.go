@@ -9,17 +9,18 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A round deletes all that it finds, in batches with pauses, so that other writes do not wait for all of them.
+// Garbage collection deletes znodes in batches with pauses in between, so that it does not hold up other
+// writes.
 const (
 	collectBatch = 1000
 	collectPause = 100 * time.Millisecond
 )
 
-// quotaWarning is the pause between two warnings of quotas.
+// quotaWarningInterval is the minimum time between quota warnings.
 const quotaWarning = time.Second
 
-// collect deletes, on the leader, empty containers and znodes whose TTL is over. A znode that changes before
-// the deletion is applied stays. It ends with ctx.
+// collect periodically deletes empty containers and expired TTL znodes while this server is the leader. A
+// znode that changes before its deletion is applied is kept. collect runs until ctx is done.
 func (s *Server) collect(ctx context.Context) {
 	t := time.NewTicker(s.cfg.ContainerInterval)
 	defer t.Stop()

@@ -11,8 +11,8 @@ type object []figure
 // list is a JSON array.
 type list []any
 
-// appendJSON writes v as the AdminServer of Apache ZooKeeper does: each level is indented by two blanks, and
-// an array is one line.
+// appendJSON formats v like Apache ZooKeeper's AdminServer: objects are indented by two spaces, and array
+// elements are not split across lines.
 func appendJSON(b []byte, v any, depth int) []byte {
 	switch v := v.(type) {
 	case object:
@@ -52,7 +52,7 @@ func appendScalar(b []byte, v any) []byte {
 	return append(b, strings.TrimSuffix(w.String(), "\n")...)
 }
 
-// listOf converts a slice.
+// listOf converts a slice to a JSON array.
 func listOf[T any](all []T) list {
 	l := make(list, len(all))
 	for i, x := range all {

@@ -7,22 +7,22 @@ import (
 	"time"
 )
 
-// DefaultMaxOutstanding is the default limit of requests that wait for the log, as in Apache ZooKeeper. Beyond it,
-// clients have to wait.
+// DefaultMaxOutstanding is the default limit on requests waiting for a commit, as in Apache ZooKeeper.
+// Clients are throttled beyond it.
 const DefaultMaxOutstanding = 1000
 
-// limits counts what clients use, in total and per address.
+// limits tracks the request and connection counts that the server limits.
 type limits struct {
-	waiting atomic.Int64 // requests in the queues of connections
+	waiting atomic.Int64 // requests queued on all connections
 
-	perAddr map[netip.Addr]int // connections; under connsMu
-	warned  time.Time          // last log line about a refused connection; owned by the accepting goroutine
+	perAddr map[netip.Addr]int // connections per client address; guarded by connsMu
+	warned  time.Time          // when a rejected connection was last logged; owned by the accepting goroutine
 }
 
 // warnEvery is the minimum interval between two log lines about refused connections.
 const warnEvery = time.Second
 
-// addrOf returns the address for which a connection counts, or the zero address.
+// addrOf returns the client's IP address, or the zero address if nc is not a TCP connection.
 func addrOf(nc net.Conn) netip.Addr {
 	if a, ok := nc.RemoteAddr().(*net.TCPAddr); ok {
 		return a.AddrPort().Addr().Unmap()
@@ -51,7 +51,7 @@ func (s *Server) reject(nc net.Conn, why string) {
 	if t, ok := nc.(*net.TCPConn); ok {
 		_ = t.SetLinger(0) // on failure Close sends a FIN instead
 	}
-	_ = nc.Close() // the client is told nothing
+	_ = nc.Close()
 }
 
 // overRequestLimit reports whether a connection with pending requests must wait before it adds another.

@@ -10,15 +10,15 @@ import (
 // keepOutbox is the largest buffer that an idle outbox keeps, in bytes.
 const keepOutbox = 64 << 10
 
-// outbox is the send buffer of one connection. Adding to it never blocks. What the socket does not take at once is
-// sent by a goroutine that exists only while it is needed.
+// outbox is the send buffer of one connection. Appending to it never blocks. If the socket cannot accept all
+// the data immediately, a goroutine is started on demand to send the rest.
 type outbox struct {
 	nc       net.Conn
 	tryWrite func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
 
 	mu            sync.Mutex
-	drained       sync.Cond // signalled when pending falls, or at the end
-	buf           []byte    // to be sent after what is being sent
+	drained       sync.Cond // signalled when a buffer has been sent or the outbox closes
+	buf           []byte    // data queued behind the write in progress
 	sending       int       // bytes that flush or drain is sending
 	busy          bool      // flush or drain is running
 	spare         []byte
@@ -33,7 +33,8 @@ func newOutbox(nc net.Conn) *outbox {
 	return o
 }
 
-// lock returns the buffer to append to; unlock takes it back.
+// lock locks the outbox and returns its buffer. The caller appends to the buffer and passes the result to
+// unlock.
 func (o *outbox) lock() []byte {
 	o.mu.Lock()
 	return o.buf
@@ -46,8 +47,8 @@ func (o *outbox) unlock(b []byte) {
 	o.mu.Unlock()
 }
 
-// flush sends the buffer. With direct, the caller writes as much as the socket takes without blocking; a goroutine
-// sends the rest, or everything.
+// flush sends the buffer without blocking. If direct is set, it first writes as much as the socket accepts
+// immediately. A background goroutine sends any remainder.
 func (o *outbox) flush(direct bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -80,9 +81,8 @@ func (o *outbox) flush(direct bool) {
 	o.closeIfDrained()
 }
 
-// drain starts the goroutine that sends rest and then the buffer, blocking. The
-// goroutine ends when all is sent or the connection is closed, and [outbox.wait]
-// waits for it. The caller holds the lock.
+// drain starts a goroutine that sends rest and then the buffer, using blocking writes. The goroutine exits
+// when everything is sent or the connection closes; see [outbox.wait]. The caller holds the lock.
 func (o *outbox) drain(rest []byte) {
 	o.wg.Go(func() {
 		for {
@@ -107,7 +107,7 @@ func (o *outbox) drain(rest []byte) {
 	})
 }
 
-// swap takes the buffer to be sent. The caller holds the lock.
+// swap returns the filled buffer for sending and replaces it with the spare. The caller holds the lock.
 func (o *outbox) swap() []byte {
 	b := o.buf
 	o.buf, o.spare = o.spare[:0], nil
@@ -115,7 +115,7 @@ func (o *outbox) swap() []byte {
 	return b
 }
 
-// done gives back a buffer that has been sent. The caller holds the lock.
+// recycle marks b as sent and keeps it for reuse unless it is too large. The caller holds the lock.
 func (o *outbox) done(b []byte) {
 	o.sending = 0
 	if cap(b) <= keepOutbox {
@@ -124,7 +124,7 @@ func (o *outbox) done(b []byte) {
 	o.drained.Broadcast()
 }
 
-// closeIfDrained closes the connection if it is to end and everything is sent. The caller holds the lock.
+// closeIfDrained completes a graceful close once everything has been sent. The caller holds the lock.
 func (o *outbox) closeIfDrained() {
 	if o.closeWhenSent && !o.busy && len(o.buf) == 0 {
 		o.shut()
@@ -137,7 +137,7 @@ func (o *outbox) shut() {
 	}
 	o.closed = true
 	o.buf, o.spare = nil, nil
-	_ = o.nc.Close() // the peer has received everything
+	_ = o.nc.Close()
 	o.drained.Broadcast()
 }
 
@@ -148,14 +148,14 @@ func (o *outbox) close() {
 	o.mu.Unlock()
 }
 
-// closeAfterLast closes the connection once what is in the outbox is sent.
+// closeAfterLast requests a graceful close, which happens once the buffered data has been sent.
 func (o *outbox) closeAfterLast() {
 	o.mu.Lock()
 	o.closeWhenSent = true
 	o.mu.Unlock()
 }
 
-// finish waits until a connection that ends in order has sent its last byte, or is closed.
+// finish flushes the outbox and waits for a graceful close to complete.
 func (o *outbox) finish() {
 	o.flush(true)
 	o.mu.Lock()
@@ -165,7 +165,7 @@ func (o *outbox) finish() {
 	}
 }
 
-// ending reports whether the connection closes after its last reply.
+// isClosing reports whether a graceful close has been requested.
 func (o *outbox) ending() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -189,5 +189,5 @@ func (o *outbox) waitBelow(n int) bool {
 	return !o.closed
 }
 
-// wait waits for the goroutine of a closed outbox.
+// wait waits for the drain goroutine of a closed outbox to exit.
 func (o *outbox) wait() { o.wg.Wait() }

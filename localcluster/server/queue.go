@@ -9,9 +9,10 @@ import (
 // Limits for the pending requests of one connection.
 const (
 	maxQueued      = 2000    // requests after the oldest unanswered write
-	maxQueuedBytes = 4 << 20 // and their bytes, with the expected replies to the reads
-	// maxBacklog limits the unread replies if they are larger than expected: another client may enlarge a znode
-	// while reads of it wait. These cannot wait any longer then, or they would see later writes of their own client.
+	maxQueuedBytes = 4 << 20 // total size of those requests, including the estimated replies to reads
+	// maxBacklog is the hard limit on unsent replies, beyond which the connection is closed. Replies can
+	// exceed their estimate if another client enlarges a znode while reads of it are queued. The reads cannot
+	// be postponed at that point, because they would then see their own client's later writes.
 	maxBacklog = 64 << 20
 )
 
@@ -19,15 +20,15 @@ const (
 type request struct {
 	xid        int32
 	op         wire.Op
-	body       []byte // of a read; the log has that of a write
-	encodedIDs []byte // identities of the client at the time of a read
-	size       int    // bytes that it counts towards the limits
+	body       []byte // set for reads only; a write's body is in the log
+	encodedIDs []byte // the client's identities when the read arrived
+	size       int    // bytes charged against maxQueuedBytes
 	at         time.Time
 
 	reconfigApplied bool // a reconfig that has been applied, and so survives a new leader
 }
 
-// push adds a write to the queue. It waits for room, and returns false if the connection ends.
+// push adds a write to the queue, waiting for room if necessary. It returns false if the connection closes.
 func (c *conn) push(r request) bool {
 	if !c.awaitClient() {
 		return false
@@ -45,7 +46,8 @@ func (c *conn) push(r request) bool {
 	return true
 }
 
-// awaitClient waits while the client leaves too many replies unread, and reports whether the connection is open.
+// awaitClient blocks while the client has too many unread replies, and reports whether the connection is
+// still open.
 func (c *conn) awaitClient() bool {
 	if c.out.unsent() < maxUnsent {
 		return true
@@ -61,16 +63,16 @@ func (c *conn) put(r request) {
 	c.s.limits.waiting.Add(1)
 }
 
-// waitBehind adds a read to the queue if a write is pending. Otherwise the read can be answered at once: only this
-// goroutine adds to the queue, so it stays empty. Check and addition are one step under the lock, since nothing
-// would answer a read at the head of the queue.
+// queueBehindWrite queues a read if a write is pending. Otherwise the read can be answered immediately,
+// because only this goroutine adds to the queue. The final check and the append happen under one lock: if the
+// write completed in between, the read would be stuck at the head of the queue.
 func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (waits, over bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.queue) == 0 {
 		return false, c.over
 	}
-	c.mu.Unlock() // the lock of the tree comes first
+	c.mu.Unlock() // expectedReply takes the tree lock, which precedes c.mu in the lock order
 	open := c.awaitClient()
 	size := len(body) + 64 + c.expectedReply(h.Op, body)
 	c.mu.Lock()
@@ -87,7 +89,7 @@ func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (wai
 	return true, false
 }
 
-// expectedReply estimates the bytes of the reply to a read that waits for the pending writes.
+// expectedReply estimates the size of the reply to a read that is queued behind writes.
 func (c *conn) expectedReply(op wire.Op, body []byte) int {
 	const bytesPerChild = 64
 	switch op {
@@ -110,9 +112,9 @@ func (c *conn) expectedReply(op wire.Op, body []byte) int {
 	return 0
 }
 
-// hasRoom waits until a request fits into the limits of this connection and of all connections. A connection
-// without pending requests never waits, so that each can make progress. It returns false if the connection ends.
-// The caller holds c.mu, which hasRoom releases while it waits.
+// awaitRoom waits until a request fits the per-connection and global limits. A connection with an empty queue
+// never waits, so every connection can make progress. It returns false if the connection closes. The caller
+// holds c.mu, which is released while waiting.
 func (c *conn) hasRoom(size int) bool {
 	for waited := false; !c.over && len(c.queue) > 0 && c.full(size); waited = true {
 		if !waited {
@@ -161,7 +163,7 @@ func (c *conn) drop() {
 	c.queue, c.queued = nil, 0
 }
 
-// pendingSyncs counts the syncs of this server's clients that wait for the log.
+// pendingSyncs returns the number of queued sync requests on all connections.
 func (s *Server) pendingSyncs() int {
 	n := 0
 	for _, c := range s.clients() {
@@ -176,7 +178,7 @@ func (s *Server) pendingSyncs() int {
 	return n
 }
 
-// waiting counts the requests of a connection that wait for the log.
+// queueLen returns the number of queued requests.
 func (c *conn) waiting() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()

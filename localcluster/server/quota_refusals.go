@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/metrics"
 )
 
-// countRefusal counts a write that the hard quota of a path has refused. Only the leader counts, as in Apache
-// ZooKeeper, so the sum over all servers is right. The caller holds the lock of the tree.
+// countQuotaRejection counts a write rejected by the hard quota on path. Only the leader counts, as in Apache
+// ZooKeeper, so that the sum over all servers is correct. The caller holds the tree lock.
 func (s *Server) countRefusal(path string) {
 	namespace, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if namespace == "" {
@@ -18,10 +18,10 @@ func (s *Server) countRefusal(path string) {
 	if s.quotaRefusals == nil {
 		s.quotaRefusals = make(map[string]int64)
 	}
-	s.quotaRefusals[strings.Clone(namespace)]++ // the path may be part of a large request
+	s.quotaRefusals[strings.Clone(namespace)]++ // clone the key to avoid retaining a large request
 }
 
-// quotaCounters returns a counter for each namespace in which a quota has refused a write.
+// quotaCounters returns a counter for each namespace (top-level znode) in which a quota has rejected a write.
 func (s *Server) quotaCounters() []metrics.Sample {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -8,15 +8,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// readRequest is one read request.
+// readRequest holds the connection and header of a read request.
 type readRequest struct {
 	c          *conn
 	h          wire.RequestHeader
-	encodedIDs []byte // identities of the client when the request came, encoded
+	encodedIDs []byte // the client's encoded identities when the request arrived
 }
 
-// readers answer the requests that only need the local tree. The caller holds the lock of the tree. Each function
-// appends exactly one reply, or returns the error code of the request.
+// readHandlers holds the handlers for requests that need only the local tree. A handler runs under the tree
+// lock, and either appends exactly one reply or returns an error code.
 var readers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
 	wire.OpPing:                 (*Server).ping,
 	wire.OpExists:               (*Server).exists,
@@ -35,16 +35,16 @@ var readers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
 	wire.OpRemoveWatches:        (*Server).checkWatches,
 }
 
-// knownWrite reports whether a request of a client goes through the log. Sync does, because it waits for all
-// earlier entries.
+// isLogged reports whether a client request goes through the replicated log. That includes sync, which must
+// wait for all earlier entries.
 func knownWrite(op wire.Op) bool { return op.IsWrite() }
 
-// read answers one request from the local tree and reports whether the connection continues. The caller holds the
-// lock of the tree.
+// read answers one request from the local tree and reports whether to keep the connection open. The caller
+// holds the tree lock.
 func (s *Server) read(a readRequest, body []byte) bool {
 	f, ok := readers[a.h.Op]
 	if !ok {
-		// An unknown operation also ends the connection, as in Apache ZooKeeper 3.8 and 3.9.
+		// An unknown operation also closes the connection, as in Apache ZooKeeper 3.8 and 3.9.
 		a.c.reply(wire.ReplyHeader{Xid: a.h.Xid, Zxid: -1, Err: wire.CodeUnimplemented}, nil)
 		a.c.out.closeAfterLast()
 		return true
@@ -87,7 +87,7 @@ func (s *Server) allowed(a readRequest, n *tree.Node, perm wire.Perm) bool {
 	return s.cfg.SkipACL || s.tree.Allowed(n, perm, a.encodedIDs)
 }
 
-// findRequested returns the znode of a request that has no watch.
+// findRequested decodes a request that contains only a path, and returns its znode.
 func (s *Server) findRequested(a readRequest, d *wire.Decoder, perm wire.Perm) (*tree.Node, wire.Code) {
 	var r wire.PathRequest
 	r.Decode(d)
@@ -97,7 +97,7 @@ func (s *Server) findRequested(a readRequest, d *wire.Decoder, perm wire.Perm) (
 	return s.find(a, r.Path, perm)
 }
 
-// watchedZnode returns the path of a request that may set a watch.
+// watchedZnode decodes a request with a path and a watch flag, and calls findAndWatch.
 func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (*tree.Node, wire.Code) {
 	var r wire.PathWatchRequest
 	r.Decode(d)

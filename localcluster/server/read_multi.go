@@ -6,8 +6,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// maxRead is the size of a reply to multiRead from which on the remaining reads fail with -127. A request within
-// jute.maxbuffer can ask for more data than fits into memory.
+// maxMultiReadReply limits the size of a multiRead reply. Once it is exceeded, the remaining reads fail with
+// CodeThrottled. Otherwise a request within jute.maxbuffer could ask for more data than fits in memory.
 const maxRead = 16 << 20
 
 // multiRead answers a list of reads. Each has its own result or error.

@@ -5,9 +5,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// setWatches answers setWatches and setWatches2, with which a client that reconnects sets its watches again.
-// Changes since the last zxid of the client are sent as events before the reply. Persistent watches are set
-// without a check for missed changes.
+// setWatches handles setWatches and setWatches2, which a client sends to restore its watches after
+// reconnecting. Changes since the client's last zxid are sent as events before the reply. Persistent watches
+// are restored without checking for missed changes.
 func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.SetWatches2
 	if a.h.Op == wire.OpSetWatches2 {
@@ -19,7 +19,7 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 		return wire.CodeMarshallingError
 	}
 	c := a.c
-	missed := func(event wire.EventType, path string) { // like every event, it needs the permission to read
+	missed := func(event wire.EventType, path string) { // like other events, a missed event requires read permission
 		if _, code := s.find(a, path, wire.PermRead); code == wire.CodeOK {
 			c.event(event, path, noZxid)
 		}
@@ -54,7 +54,6 @@ func (s *Server) setWatches(a readRequest, d *wire.Decoder) wire.Code {
 	return s.answer(a, nil)
 }
 
-// addPersistentWatch sets a persistent watch.
 func (s *Server) addPersistentWatch(path string, mode wire.AddWatchMode, c *conn) {
 	if mode == wire.WatchRecursive {
 		s.watches.Add(watch.Data, watch.Recursive, path, c)

@@ -64,7 +64,8 @@ func appendChildren(b []byte, n *tree.Node) []byte {
 	return b
 }
 
-// getACL returns the ACL to clients with permission to read or to set it. Only the latter see password hashes.
+// getACL returns the ACL to clients with read or admin permission. Password hashes are redacted unless the
+// client has admin permission.
 func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
 	n, code := s.findRequested(a, d, wire.PermRead|wire.PermAdmin)
 	if code != wire.CodeOK {
@@ -77,7 +78,7 @@ func (s *Server) getACL(a readRequest, d *wire.Decoder) wire.Code {
 	return s.answer(a, reply.Append)
 }
 
-// getAllChildrenNumber "counts all descendants".
+// getAllChildrenNumber replies with the number of descendants of a znode.
 func (s *Server) getAllChildrenNumber(a readRequest, d *wire.Decoder) wire.Code {
 	n, code := s.findRequested(a, d, wire.PermRead)
 	if code != wire.CodeOK {
@@ -87,7 +88,7 @@ func (s *Server) getAllChildrenNumber(a readRequest, d *wire.Decoder) wire.Code 
 	return s.answer(a, reply.Append)
 }
 
-// getEphemerals lists the ephemeral znodes of this session that have a path with this prefix.
+// getEphemerals lists the session's ephemeral znodes whose paths start with the requested prefix.
 func (s *Server) getEphemerals(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.PathRequest
 	r.Decode(d)

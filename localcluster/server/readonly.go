@@ -7,14 +7,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// readOnlyDelay is the minimum time without a quorum after which a server becomes read-only. It is that of Apache
+// readOnlyDelay is the minimum time without a quorum before a server becomes read-only, as in Apache
 // ZooKeeper.
 const readOnlyDelay = 2 * time.Second
 
 // modeReadOnly is the role of a read-only server in four-letter words.
 const modeReadOnly = "read-only"
 
-// noteLeaderless stores the time since when the server has had no leader. Calls come one at a time.
+// recordLeaderless updates leaderlessSince. It is never called concurrently.
 func (s *Server) noteLeaderless(st *consensus.Status, now time.Time) {
 	switch {
 	case st.Leader != 0:
@@ -31,12 +31,12 @@ func (s *Server) readsOnly() bool {
 	return s.cfg.ReadOnly && since != 0 && time.Since(time.Unix(0, since)) >= max(readOnlyDelay, s.cfg.TickTime)
 }
 
-// servesData reports whether the server answers questions about its data.
+// servesData reports whether the server can answer reads, either normally or in read-only mode.
 func (s *Server) servesData() bool { return s.serving() || s.readsOnly() }
 
-// dismissReaders closes the connections of read-only sessions when there is a leader again, so that their clients
-// connect to a server that accepts writes. The new status is already stored, so no such connection is added
-// meanwhile.
+// closeReadOnlySessions disconnects read-only clients once there is a leader again, so that they reconnect
+// with write access. The caller has already stored the new status, so no new read-only session can be opened
+// concurrently.
 func (s *Server) dismissReaders() {
 	for _, c := range s.clients() {
 		if c.readOnly.Load() {
@@ -45,9 +45,10 @@ func (s *Server) dismissReaders() {
 	}
 }
 
-// greetReader opens a read-only session. It is known to this server alone and ends with its connection. Only a
-// client that accepts read-only mode gets one. A client with a session of the ensemble must find another server,
-// since that session may still be alive there. The result says whether the connection continues.
+// handshakeReadOnly opens a read-only session for a client that accepts read-only mode. The session is local
+// to this server and lasts as long as the connection. A client that has a replicated session is disconnected
+// and must try another server, where that session may still be alive. The result reports whether to keep the
+// connection open.
 func (c *conn) greetReader(frame []byte) bool {
 	var req wire.ConnectRequest
 	d := wire.NewDecoder(frame)
@@ -70,9 +71,10 @@ func (c *conn) greetReader(frame []byte) bool {
 		c.sid.Store(r.SessionID)
 		c.timeout.Store(r.Timeout)
 	} else {
-		c.out.closeAfterLast() // of another read-only server, or expired
+		c.out.closeAfterLast() // the session has expired or belongs to another read-only server
 	}
-	// dismissReaders either sees this connection as read-only, or its new status is seen here.
+	// Set the flag before rechecking the status. If a leader is elected concurrently, either
+	// closeReadOnlySessions sees the flag or this check sees the new status.
 	c.readOnly.Store(true)
 	if !c.s.readsOnly() {
 		return false
@@ -84,14 +86,15 @@ func (c *conn) greetReader(frame []byte) bool {
 	return r.SessionID != 0
 }
 
-// awaitReader waits for a request on a read-only session, at most its timeout.
+// setReadOnlyDeadline enforces the timeout of a read-only session through the read deadline.
 func (c *conn) awaitReader() {
 	if c.readOnly.Load() {
 		_ = c.nc.SetReadDeadline(time.Now().Add(time.Duration(c.timeout.Load()) * time.Millisecond))
 	}
 }
 
-// refuseWrite answers a request that needs the leader. closeSession does not: only this server knows the session.
+// rejectWrite fails a write on a read-only session with NotReadOnly. The exception is closeSession, which
+// succeeds because the session is local.
 func (c *conn) refuseWrite(h wire.RequestHeader, now time.Time) bool {
 	c.s.mu.RLock()
 	zxid := c.s.tree.LastZxid()

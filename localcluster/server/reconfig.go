@@ -8,15 +8,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// A reconfig has three steps. The request is a transaction that is checked when it is applied, and stores the
-// target membership in the tree. The leader, even a new one, then moves the members of the log towards the target.
-// When the entry that completes the change is applied, /zookeeper/config shows the new members, and the client
-// gets its reply. Its connection waits all that time. A new leader does not close it, unless the request is lost.
+// A reconfig has three steps. First, the request is logged as a transaction, which is validated when applied
+// and stores the target membership in the tree. Second, the current leader moves the Raft membership towards
+// that target. Third, the entry that completes the change updates /zookeeper/config and triggers the reply.
+// The client's connection waits throughout, and survives a leader change unless the request was lost.
 //
-// A removed server keeps running without a vote, and keeps its clients, until it is stopped. If it is started
-// again, it waits to be added.
+// A removed server keeps running without a vote, and keeps its clients, until it is stopped. If it is
+// restarted, it waits to be added.
 
-// submitReconfig proposes a reconfig and waits until it has ended.
+// submitReconfig proposes a reconfig and waits until it succeeds or fails.
 func (c *conn) submitReconfig(t *tree.Txn) bool {
 	rules := tree.ReconfigRules{Enabled: c.s.cfg.Reconfig, Alone: c.s.cfg.Alone}
 	t.Body = append(rules.Append(nil), t.Body...)
@@ -34,14 +34,15 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 	return !c.over
 }
 
-// reconfigPredatesTerm reports whether a reconfig of this connection may still be in the log after the term has changed. The
-// first entry of the new term decides that.
+// reconfigPredatesTerm reports whether the connection is waiting for a reconfig that was proposed before
+// term. Whether the proposal survived is known only once the first entry of the new term is applied.
 func (c *conn) reconfigPredatesTerm(term uint64) bool {
 	asked := c.reconfigTerm.Load()
 	return asked != 0 && asked < term
 }
 
-// closeLostReconfigs closes the connections that wait for a reconfig which is not in the log. It is called with the first entry of a term.
+// closeLostReconfigs closes connections whose reconfig request never reached the log. It is called when the
+// first entry of a term is applied.
 func (s *Server) closeLostReconfigs(term uint64) {
 	for _, c := range s.clients() {
 		if c.reconfigPredatesTerm(term) && c.pending() {
@@ -79,8 +80,9 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	s.flush()
 }
 
-// showConfiguredAddresses puts the addresses of this start into /zookeeper/config, where only the
-// configuration can change them. Curator follows that znode, and would leave servers that have moved.
+// showConfiguredAddresses writes the addresses from the startup configuration to /zookeeper/config if
+// reconfig is disabled. Curator takes its server list from that znode, so stale addresses would make it
+// abandon servers that have moved.
 func (s *Server) showConfiguredAddresses(t *tree.Tree) {
 	if s.cfg.Reconfig {
 		return
@@ -92,7 +94,8 @@ func (s *Server) showConfiguredAddresses(t *tree.Tree) {
 	t.ShowAddresses(configured)
 }
 
-// storeTargetMembers stores the target membership of the tree for Target. The caller holds the lock of the tree.
+// storeTargetMembers caches the tree's target membership for [machine.Target]. The caller holds the tree
+// lock.
 func (s *Server) storeTargetMembers() {
 	want, _ := s.tree.Target()
 	s.target = make([]Peer, len(want))
@@ -104,7 +107,7 @@ func (s *Server) storeTargetMembers() {
 // Target returns the membership that the last reconfig asks for.
 func (m *machine) Target() []Peer { return m.target }
 
-// Unreachable proposes to give up a reconfig that cannot be completed.
+// Unreachable proposes aborting a reconfig that cannot be completed.
 func (m *machine) Unreachable([]Peer) {
 	s := (*Server)(m)
 	s.mu.RLock()
@@ -138,7 +141,6 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	s.touch(c)
 }
 
-// isStandalone reports whether this is a standalone server.
 func (s *Server) isStandalone() bool {
 	return !s.cfg.Join && !s.cfg.Alone && len(s.node.Members()) <= 1
 }

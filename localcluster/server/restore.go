@@ -17,7 +17,7 @@ var (
 
 // pendingRestore is a proposed snapshot that this server has not applied yet.
 type pendingRestore struct {
-	term    uint64              // no later term can log the proposal; 0 until it is sent. Protected by connsMu
+	term    uint64              // last term in which the proposal can be logged, or 0 until it is sent; guarded by connsMu
 	outcome chan restoreOutcome // holds the first outcome
 }
 
@@ -73,7 +73,8 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 	}
 }
 
-// dropRestores ends the restores that were proposed before a term. It is called with the first entry of that term.
+// dropRestores fails pending restores proposed before term with errRestoreDropped. It is called when the
+// first entry of that term is applied.
 func (s *Server) dropRestores(term uint64) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
@@ -84,7 +85,8 @@ func (s *Server) dropRestores(term uint64) {
 	}
 }
 
-// loseRestores ends all restores when this server skips entries, which may hold their proposals.
+// failRestoresUnknown fails all pending restores with errRestoreUnknown. It is called when a Raft snapshot
+// skips log entries that may have contained the proposals.
 func (s *Server) loseRestores() {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
@@ -93,9 +95,9 @@ func (s *Server) loseRestores() {
 	}
 }
 
-// restored applies a restored snapshot and informs the request that waits for it. The caller holds the lock of the
-// tree and closes all connections afterwards. A snapshot that cannot be read changes nothing, and that is the same
-// on every server.
+// applyRestore replaces the tree with the snapshot in txn and notifies the waiting request. The caller holds
+// the tree lock, and closes all connections if the result is true. An unreadable snapshot is ignored,
+// consistently on every server.
 func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
 	t, err := loadWhole(txn.Body)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 )
 
-// samples returns the metrics of this server under the names of Apache ZooKeeper 3.9. mntr, the admin command
-// monitor and Prometheus share the list. Metrics without a meaning here are missing.
+// samples returns this server's metrics for mntr, the monitor command and Prometheus. They use the names of
+// Apache ZooKeeper 3.9. Metrics that do not apply to this server are omitted.
 func (s *Server) samples() []metrics.Sample {
 	st := s.status.Load()
 	all := s.gauges()
@@ -56,8 +56,8 @@ func (s *Server) gauges() []metrics.Sample {
 	return all
 }
 
-// leaderGauges returns the metrics that only the leader has. followers is the name of learners before 3.6; old
-// tools still use it.
+// leaderGauges returns the leader-only metrics. "followers" is the pre-3.6 name for "learners", which old
+// tools still use.
 func (s *Server) leaderGauges() []metrics.Sample {
 	g := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Gauge, v) }
 	learners, left := s.node.Learners()
@@ -128,7 +128,8 @@ func (s *Server) summaries() []metrics.Sample {
 	}
 }
 
-// figure is one line of mntr. Its value is a string, an int64, or a float64.
+// keyValue is a line of mntr output or a field of a JSON object. For mntr, the value is a string, int64 or
+// float64.
 type figure struct {
 	key   string
 	value any

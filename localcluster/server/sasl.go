@@ -12,25 +12,25 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// SASL DIGEST-MD5 (RFC 2831), with the service and realm of Apache ZooKeeper and the dialect of Java: a challenge,
-// a response, and a proof that the server knows the password too.
+// Parameters for SASL DIGEST-MD5 (RFC 2831), as implemented by Java and Apache ZooKeeper. The exchange
+// consists of a challenge, the client's response, and a proof that the server also knows the password.
 const (
 	saslService = "zookeeper"
 	saslRealm   = "zk-sasl-md5"
-	maxToken    = 4 << 10 // bytes of a response; the limit of RFC 2831 is 4096
+	maxToken    = 4 << 10 // maximum response size in bytes, from RFC 2831
 )
 
 var errSASL = errors.New("SASL: not authenticated")
 
 // saslExchange is the state of an authentication. The reader goroutine owns it.
 type saslExchange struct {
-	nonce string // of the challenge; "" before it is sent
+	nonce string // challenge nonce; "" until the challenge is sent
 	done  bool
 }
 
-// saslStep answers one token. If the authentication fails, the client gets an error and the connection ends,
-// unless SASL is optional. A server without SASL users sends an empty token, like one without a Server section in its
-// JAAS file.
+// saslStep replies to one SASL token. If authentication fails, it sends an error and closes the connection,
+// unless SASL is optional. Without SASL users it replies with an empty token, like an Apache server whose
+// JAAS file has no Server section.
 func (c *conn) saslStep(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.SASLToken
 	r.Decode(d)
@@ -76,7 +76,7 @@ func (x *saslExchange) step(token []byte, users map[string]string) (next []byte,
 		return nil, "", errSASL
 	case x.nonce == "":
 		var b [24]byte
-		_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the program instead
+		_, _ = rand.Read(b[:]) // crypto/rand.Read never returns an error
 		x.nonce = base64.StdEncoding.EncodeToString(b[:])
 		return fmt.Appendf(nil, `realm="%s",nonce="%s",charset=utf-8,algorithm=md5-sess`, saslRealm, x.nonce), "", nil
 	}

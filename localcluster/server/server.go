@@ -27,7 +27,7 @@ import (
 // Peer is one member of the ensemble.
 type Peer = consensus.Peer
 
-// StoredMembers is what a data directory says of the members.
+// StoredMembers is the membership recorded in a data directory.
 type StoredMembers = consensus.StoredMembers
 
 // DefaultTickTime is the unit of ZooKeeper's timeouts, as in its sample
@@ -38,38 +38,40 @@ const DefaultTickTime = 2 * time.Second
 // that byte marks znodes with a TTL.
 const MaxID = 254
 
-// Config describes one server. Its listeners are open, so that the caller knows their addresses before the
-// server starts. The server closes them.
+// Config describes one server. The caller opens the listeners, and so knows their addresses before the server
+// starts. The server closes them. Field comments name the equivalent Apache ZooKeeper setting where there is
+// one.
 type Config struct {
 	ID       uint64        // 1 to MaxID
-	Peers    []Peer        // the first members, including this server; the membership in DataDir has precedence
+	Peers    []Peer        // initial members, including this server; the membership in DataDir takes precedence
 	Join     bool          // a server without data waits until a reconfig adds it; Peers is not needed
 	Reconfig bool          // reconfigEnabled
 	Alone    bool          // standaloneEnabled=false: a single server is an ensemble, and a reconfig can add others
-	SkipACL  bool          // every client passes every ACL
+	SkipACL  bool          // disables ACL checks
 	ReadOnly bool          // readonlymode.enabled: without a quorum, the server answers reads of clients that accept read-only mode
 	DataDir  string        // used by this server only; created if missing
-	Client   net.Listener  // nil if there is only Secure
+	Client   net.Listener  // plaintext client port; may be nil if Secure is set
 	Peer     net.Listener  // nil for a single server
 	Secret   []byte        // shared by all servers; peers authenticate with it
 	TickTime time.Duration // the unit of timeouts; 0 is DefaultTickTime
-	PeerTick time.Duration // an election starts after 25 to 50 of these without a leader; 0 is 20 ms
+	PeerTick time.Duration // Raft tick; an election starts after 25 to 50 ticks without a leader; default 20ms
 	MaxFrame int           // jute.maxbuffer, in bytes; 0 is wire.DefaultMaxFrame
-	Links    []Link        // simulated faults from the start; see SetLinks
+	Links    []Link        // initial simulated link faults; see SetLinks
 	NoSync   bool          // no fsync: acknowledged writes may be lost if the machine fails
 	Version  string        // shown after the protocol version in srvr and envi
 	OldDates bool          // srvr and envi show the build date in the format before 3.7, which some clients require
 
-	// CheckMembers, if set, gets the members in DataDir before the server starts. Its error is that of Start.
+	// CheckMembers, if set, is called with the members stored in DataDir before the server starts. If it
+	// returns an error, Start fails with that error.
 	CheckMembers func(StoredMembers) error
 
-	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Logf func(format string, args ...any)
 
 	Secure       net.Listener      // for TLS clients; nil for none
-	TLS          *tls.Config       // with Secure
+	TLS          *tls.Config       // required if Secure is set
 	SuperDigest  string            // DigestAuthenticationProvider.superDigest: "super:" and a hash; bypasses every ACL
 	SASLUsers    map[string]string // passwords of the DIGEST-MD5 users by name; nil turns SASL off
 	SASLSupers   []string          // zookeeper.superUser: names in SASLUsers that bypass every ACL
@@ -77,24 +79,24 @@ type Config struct {
 
 	NoTypes           bool          // extendedTypesEnabled=false: no TTL znodes
 	EnforceQuota      bool          // enforceQuota: writes beyond a hard quota fail
-	ContainerInterval time.Duration // between two searches for empty containers and expired TTL znodes; 0 is a second
+	ContainerInterval time.Duration // how often to look for empty containers and expired TTL znodes; default 1s
 	// Admin serves the AdminServer, and Metrics serves /metrics for Prometheus, both over plain HTTP; nil for
 	// none.
 	Admin, Metrics net.Listener
 	AdminPath      string        // prefix of the AdminServer's paths; "" is DefaultAdminPath
-	AdminInterval  time.Duration // minimum between two snapshots, and between two restores; 0 is DefaultAdminInterval, negative no limit
+	AdminInterval  time.Duration // minimum time between snapshots, and between restores; 0 means DefaultAdminInterval, negative means no limit
 	NoSnapshot     bool          // admin.snapshot.enabled=false
 	NoRestore      bool          // admin.restore.enabled=false
 	Initial        string        // text of the configuration file, shown by initial_configuration; "" for none
 
 	Words []string // 4lw.commands.whitelist: four-letter words that are answered besides srvr; nil or "*" is all
 
-	LogDir                 string        // of the log, used by this server only; "" is DataDir
-	MinTimeout, MaxTimeout time.Duration // of sessions; 0 is 2 and 20 ticks
+	LogDir                 string        // transaction log directory, used by this server only; default DataDir
+	MinTimeout, MaxTimeout time.Duration // session timeout bounds; default 2 and 20 ticks
 	MaxConns               int           // maxClientCnxns: connections from one address; 0 is no limit
-	MaxTotal               int           // maxCnxns: connections from all; 0 is no limit
+	MaxTotal               int           // maxCnxns: total connections; 0 is no limit
 	MaxOutstanding         int           // globalOutstandingLimit; 0 is DefaultMaxOutstanding
-	SnapCount              uint64        // maximum number of writes between two snapshots; 0 for no maximum: the size of the log decides
+	SnapCount              uint64        // maximum number of writes between snapshots; if 0, only the log size triggers snapshots
 }
 
 // Server is an embedded ZooKeeper server.
@@ -107,11 +109,11 @@ type Server struct {
 
 	refusals socket.Refusals
 
-	mu      sync.RWMutex // the tree: see the package comment
+	mu      sync.RWMutex // the tree lock; see the package comment
 	tree    *tree.Tree
 	watches *watch.Table[*conn]
 
-	quotaRefusals map[string]int64 // writes that hard quotas refused while this server led, by namespace; under mu
+	quotaRefusals map[string]int64 // writes rejected by hard quotas while this server was leader, by namespace; guarded by mu
 
 	connsMu       sync.Mutex
 	conns         map[uint64]*conn
@@ -120,22 +122,22 @@ type Server struct {
 	statusChanged chan struct{} // closed when the status changes
 	limits        limits
 
-	restoring map[uint64]*pendingRestore // requests that wait for a restore, by its nonce
+	restoring map[uint64]*pendingRestore // pending restore requests, by nonce
 
-	clockMu sync.Mutex // the clock, which runs on the leader only
+	clockMu sync.Mutex // guards leading and the session clock, which runs only on the leader
 	clock   *session.Clock
 	leading bool
 
 	sweepSoon chan struct{} // wakes sweep
 
 	status          atomic.Pointer[consensus.Status]
-	leaderlessSince atomic.Int64 // start of the time without a leader, in Unix nanoseconds; 0 if there is a leader
+	leaderlessSince atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
 	nonces          atomic.Uint64
 	sessions        atomic.Int64
 
 	web []*http.Server // AdminServer and metrics
 
-	target  []Peer  // wanted members; owned by the applying goroutine
+	target  []Peer  // target membership; owned by the applying goroutine
 	touched []*conn // connections to flush; owned by the applying goroutine
 	warned  time.Time
 	result  tree.Result
@@ -145,27 +147,30 @@ type Server struct {
 	wg     sync.WaitGroup
 }
 
-// ErrNotFirst means that the configuration lists this server without data among the first members, but the
-// ensemble is already running without it. After [Discard] the server can start with Config.Join and wait until
-// a reconfig adds it.
+// ErrNotFirst means that a server without data is configured as an initial member of an ensemble that is
+// already running without it. After [Discard], the server can start with Config.Join and wait for a reconfig
+// to add it.
 var ErrNotFirst = consensus.ErrNotFirst
 
-// The reasons why the other servers refuse a member that they know with other data.
+// Errors for a member that its peers reject because its data directory is not the one they remember.
 var (
-	// ErrLostData means that it has none. After [Discard] it can start with Config.Join, and the ensemble takes it back.
+	// ErrLostData means that the member has lost its data. After [Discard], it can start with Config.Join and
+	// the ensemble readmits it.
 	ErrLostData = consensus.ErrLostData
-	// ErrOtherData means that it has data of its own.
+	// ErrOtherData means that the member now has different data.
 	ErrOtherData = consensus.ErrOtherData
 )
 
-// ErrSecondEnsemble means that the data is that of a single server, and that a voter in Config.Peers belongs to
-// another ensemble.
+// ErrSecondEnsemble means that the data directory belongs to a single-server ensemble, while a voter in
+// Config.Peers belongs to a different ensemble.
 var ErrSecondEnsemble = consensus.ErrSecondEnsemble
 
-// HasMet reports whether the server with the data directory dir knows the data of another.
+// HasMet reports whether the server whose data directory is dir has recorded an earlier contact with server
+// id.
 func HasMet(dir string, id uint64) bool { return consensus.HasMet(dir, id) }
 
-// Discard deletes the data of a server that has stopped with [ErrNotFirst] or [ErrLostData]. It contains no data of clients.
+// Discard deletes the data of a server that has stopped with [ErrNotFirst] or [ErrLostData]. Such a server
+// holds no client data.
 func Discard(cfg Config) error { return consensus.Discard(cfg.DataDir, cfg.LogDir) }
 
 // Start starts a server. It returns when the data is loaded and clients can connect. It does not wait for a
@@ -188,8 +193,8 @@ func Start(cfg Config) (*Server, error) {
 	s.status.Store(&consensus.Status{ID: cfg.ID})
 	s.stats.trace.Store(defaultTrace)
 	s.noteLeader(s.status.Load(), s.started)
-	// As in Apache ZooKeeper: the server's id in the top byte, then the time, so
-	// that ids differ between servers and between runs of one.
+	// As in Apache ZooKeeper, session IDs start with the server ID in the top byte, followed by the time.
+	// They are therefore unique across servers and restarts.
 	s.sessions.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
 	node, err := consensus.Start(consensus.Config{
 		ID: cfg.ID, Peers: cfg.Peers, Join: cfg.Join, Dir: cfg.DataDir, LogDir: cfg.LogDir, Listener: cfg.Peer, Secret: cfg.Secret,
@@ -202,10 +207,10 @@ func Start(cfg Config) (*Server, error) {
 	}
 	s.node = node
 	s.stats.init.Observe(time.Since(s.started))
-	s.wg.Go(func() { s.sweep(ctx) })   // ends with ctx
+	s.wg.Go(func() { s.sweep(ctx) })   // runs until ctx is done
 	s.wg.Go(func() { s.collect(ctx) }) // likewise
 	for _, l := range cfg.listeners() {
-		s.wg.Go(func() { s.accept(l) }) // ends with the listener
+		s.wg.Go(func() { s.accept(l) }) // runs until l is closed
 	}
 	s.serveWeb()
 	return s, nil
@@ -282,7 +287,7 @@ func (s *Server) Stop() error {
 	s.stopped = true
 	s.connsMu.Unlock()
 	if l := s.clientListener(); l != nil {
-		_ = l.Close() // no more connections; accept ends
+		_ = l.Close() // stops the accept loop
 	}
 	if s.cfg.Secure != nil {
 		_ = s.cfg.Secure.Close() // likewise
@@ -296,12 +301,12 @@ func (s *Server) Stop() error {
 // Link is a simulated fault of the connection to another server.
 type Link = consensus.Link
 
-// SetLinks replaces the faults of the links to other servers. Links to clients have none: a server that loses its
-// leader or its quorum disconnects its clients itself.
+// SetLinks replaces the simulated faults on the links to other servers. Client connections are not affected
+// directly, but a server that loses its leader or quorum disconnects its clients.
 func (s *Server) SetLinks(faults []Link) { s.node.SetLinks(faults) }
 
-// Failed is closed when the server cannot continue, for example because of a disk error, which Err returns. Call Stop
-// nevertheless.
+// Failed returns a channel that is closed when the server cannot continue, for example after a disk error.
+// Err returns the cause. The caller must still call Stop.
 func (s *Server) Failed() <-chan struct{} { return s.node.Failed() }
 
 // Err returns the error that has stopped the server, or nil.
@@ -331,12 +336,12 @@ func (s *Server) accept(l net.Listener) {
 			s.reject(nc, why)
 			continue
 		}
-		s.wg.Go(c.serve) // ends with the connection, which Stop closes
+		s.wg.Go(c.serve) // runs until the connection is closed, at the latest by Stop
 	}
 }
 
-// addConn adds a connection to the table. It returns false if the server is stopped or, with the reason in why,
-// if there are too many connections.
+// addConn adds a connection to the table. If the server has stopped, it returns true instead. If a connection
+// limit is reached, it returns the reason for rejecting the connection.
 func (s *Server) addConn(c *conn) (over bool, why string) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
@@ -375,7 +380,7 @@ func (s *Server) conn(nonce uint64) *conn {
 	return s.conns[nonce]
 }
 
-// clients returns the present connections.
+// clients returns a copy of the list of open connections.
 func (s *Server) clients() []*conn {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()

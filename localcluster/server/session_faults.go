@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// expiryPoll is the interval at which ExpireSession checks whether the session has ended.
+// expiryPoll is how often ExpireSession checks whether the session is gone.
 const expiryPoll = 2 * time.Millisecond
 
 // ExpireSession expires a session as if its client had been silent for its timeout. It returns when this server
@@ -35,8 +35,8 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 	}
 }
 
-// Disconnect ends the connections of a session, or those of all clients if id is 0, and returns their
-// number. The sessions continue.
+// Disconnect closes the connections of session id, or of all sessions if id is 0, and returns how many it
+// closed. The sessions remain valid.
 func (s *Server) Disconnect(id int64) int {
 	n := 0
 	for _, c := range s.clients() {

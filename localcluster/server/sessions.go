@@ -12,12 +12,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// openSession proposes the session that a client asks for: a new one, or an existing one that moves to this
-// server. It returns when the session is open, refused, or the connection has ended, and reports whether it is
-// open. A wrong password or an unknown session is detected when the transaction is applied.
+// openSession proposes a transaction that creates a session or attaches an existing session to c. It waits
+// until the session is open, the request is rejected, or the connection closes, and reports whether the
+// session is open. A wrong password or unknown session is detected when the transaction is applied.
 //
-// If the proposal may be lost, the same transaction is proposed again. Should both be applied, the second has no
-// effect.
+// The transaction is idempotent, so it is proposed again whenever it may have been lost.
 func (s *Server) openSession(c *conn, req *wire.ConnectRequest) bool {
 	t, err := s.sessionTxn(c, req)
 	if err != nil {
@@ -56,9 +55,9 @@ func (s *Server) negotiate(ms int32) int32 {
 	return int32(min(max(int64(ms), s.cfg.MinTimeout.Milliseconds()), s.cfg.MaxTimeout.Milliseconds(), math.MaxInt32))
 }
 
-// answerConnect answers the connect request, once. "Unknown/expired session or bad password
-// -> reply timeout 0, sid 0, 16 zero bytes, then close; never a new session".
-// The caller holds c.mu and the tree's lock.
+// answerConnect replies to the connect request, at most once. For an unknown or expired session, or a wrong
+// password, it sends a zero timeout, session ID and password and then closes the connection. It never
+// substitutes a new session. The caller holds c.mu and the tree lock.
 func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if c.isReady || c.out.ending() {
 		return
@@ -107,9 +106,9 @@ func (s *Server) keepTime(txn *tree.Txn, res *tree.Result, now time.Time) {
 
 func timeout(s tree.Session) time.Duration { return time.Duration(s.Timeout) * time.Millisecond }
 
-// Changed handles a new leader or term, or a broken link to the leader. A pending write may never be answered
-// then, so its connection is closed. Other clients stay during the election, and are disconnected if it takes too
-// long. No write is lost if only the vote of this server has changed.
+// Changed handles a new leader or term, or a broken link to the leader. Pending writes may have been lost, so
+// their connections are closed. Other clients stay connected unless the election takes too long. No write is
+// lost if this server has merely gained or lost its vote.
 func (m *machine) Changed(st consensus.Status) {
 	s := (*Server)(m)
 	old := s.status.Load()
@@ -129,7 +128,7 @@ func (m *machine) Changed(st consensus.Status) {
 			c.closeNow()
 		}
 	}
-	// A proposal from here on belongs to the new status.
+	// Proposals made from here on belong to the new status.
 	s.status.Store(&st)
 	s.wakeSweep() // the leader may have sent a snapshot with sessions
 	if st.Leader != 0 {
@@ -169,19 +168,20 @@ func (s *Server) awaitLeader() bool {
 	}
 }
 
-// restartSessionTimeouts restarts the timeout of every session, for a new leader that has heard of no client yet. The caller holds
-// clockMu; no entry is being applied.
+// restartSessionTimeouts gives every session its full timeout again, for example because a new leader has no
+// record of client activity. The caller holds clockMu and ensures that the tree is not modified concurrently.
 func (s *Server) restartSessionTimeouts(now time.Time) {
 	for sess := range s.tree.Sessions() {
 		s.clock.Add(sess.ID, timeout(sess), now)
 	}
 }
 
-// sweep reports to the leader which clients were heard from, and on the leader expires the sessions of silent
-// clients. It ends with ctx.
+// sweep periodically reports active sessions to the leader and, on the leader, expires inactive sessions. It
+// runs until ctx is done.
 //
-// A report may be late by one period, and a server that is killed loses the last one. So the leader expires a
-// session two periods after its timeout, and never before the client was silent for the whole timeout.
+// A report can be one period late, and a killed server loses its last report. The leader therefore adds a
+// grace period of two periods, so that a session never expires before its client has been silent for the full
+// timeout.
 func (s *Server) sweep(ctx context.Context) {
 	period := min(max(s.cfg.TickTime/8, 5*time.Millisecond), 250*time.Millisecond)
 	longest := 4 * period
@@ -202,7 +202,8 @@ func (s *Server) sweep(ctx context.Context) {
 		}
 		now := time.Now()
 		again := s.sendTouches(now)
-		// If this process was stopped, it has heard from no client, and sessions must not expire for that.
+		// A long gap means that this process was suspended and could not hear from clients. That must not
+		// expire their sessions.
 		s.expire(now, 2*period, !asleep && now.Sub(last) > longest+time.Second)
 		last = now
 		wait, leads := s.untilExpiry(now, 2*period)
@@ -217,11 +218,11 @@ func (s *Server) sweep(ctx context.Context) {
 	}
 }
 
-// wakeSweep makes sweep run again, but not within a period after its last run.
+// wakeSweep schedules a sweep, no sooner than one period after the previous sweep.
 func (s *Server) wakeSweep() {
 	select {
 	case s.sweepSoon <- struct{}{}:
-	default: // it will run anyway
+	default: // a wakeup is already pending
 	}
 }
 
@@ -232,8 +233,8 @@ func (c *conn) touch() {
 	}
 }
 
-// untilExpiry returns the time until the next session can expire, plus late. It returns false on a server that
-// expires none, because it does not lead or has no sessions.
+// untilExpiry returns the time until the next session deadline, plus gracePeriod. It returns false if this
+// server is not the leader or has no sessions.
 func (s *Server) untilExpiry(now time.Time, cutoff time.Duration) (time.Duration, bool) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
@@ -241,8 +242,8 @@ func (s *Server) untilExpiry(now time.Time, cutoff time.Duration) (time.Duration
 	return next.Add(cutoff).Sub(now), s.clock.Len() > 0 && s.leading
 }
 
-// sendTouches reports to the leader which clients were heard from. It returns true if a client waits for a
-// reconfig: that one sends nothing meanwhile, and must be reported again.
+// sendTouches reports recently active sessions to the leader. It returns true if a client is waiting for a
+// reconfig. No requests are read from such a client, so its session must be reported on every sweep.
 func (s *Server) sendTouches(now time.Time) (again bool) {
 	var msg []byte
 	st := s.status.Load()
@@ -278,8 +279,9 @@ func (s *Server) touchAll(msg []byte, now time.Time) {
 	}
 }
 
-// expire proposes to close the sessions that timed out before the time late. The proposal names the
-// connection of the session, so that it has no effect if the client has resumed the session on another connection.
+// expire proposes closing the sessions that timed out at least gracePeriod ago. If the process was suspended,
+// it restarts all timeouts instead. Each proposal identifies the session's current connection, so it has no
+// effect if the client has since resumed the session on another connection.
 func (s *Server) expire(now time.Time, cutoff time.Duration, slept bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

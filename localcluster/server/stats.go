@@ -10,41 +10,41 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// stats holds the counters behind the four-letter words, the admin commands and the Prometheus metrics. Each
-// field has the name of Apache ZooKeeper's metric.
+// stats holds the counters behind the four-letter words, the admin commands and the Prometheus metrics.
+// samples.go maps them to Apache ZooKeeper's metric names.
 type stats struct {
 	received, sent atomic.Int64 // packets
 	bytesReceived  atomic.Int64
 
-	read, update metrics.Summary // time from a request to its reply; read includes all that is no write
+	read, update metrics.Summary // request latency; read covers everything except writes
 	fsync        metrics.Summary
 	slowSyncs    atomic.Int64 // fsyncs that took longer than slowSync
 	snapshot     metrics.Summary
-	election     metrics.Summary // from the loss of the leader, or the start, to the next one
+	election     metrics.Summary // time from startup or leader loss until there is a leader
 	restore      metrics.Summary
 	init         metrics.Summary // time to load the data at the start
 
 	proposals sizes
-	commits   atomic.Int64 // writes applied while this server led
-	learned   atomic.Int64 // writes applied while it followed
+	commits   atomic.Int64 // writes applied as leader
+	learned   atomic.Int64 // writes applied as follower or observer
 	looking   atomic.Int64 // elections
 
 	connects   atomic.Int64 // connect requests
 	rejected   atomic.Int64 // connections over a limit
-	dropped    atomic.Int64 // connections that ended without a closed session
+	dropped    atomic.Int64 // clients that disconnected without closing their session
 	notServing atomic.Int64 // connections closed because there was no leader
 	throttled  atomic.Int64 // requests that waited for room in a queue
 	authFailed atomic.Int64
 	expired    atomic.Int64 // sessions that this server expired as the leader
 
-	snapshotErrors, snapshotLimited atomic.Int64 // admin command snapshot: failed, refused by the rate limit
+	snapshotErrors, snapshotLimited atomic.Int64 // snapshot commands that failed or were rate limited
 	restoreErrors, restoreLimited   atomic.Int64
 
 	trace atomic.Int64 // trace mask, stored without effect
 
 	ledSince  atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
-	lostSince atomic.Int64 // start of the time without a leader, in Unix nanoseconds; 0 if there is one
-	ended     connStats    // totals of closed connections; under the lock of the connection table
+	lostSince atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
+	ended     connStats    // totals of closed connections; guarded by connsMu
 	lastSnap  atomic.Pointer[snapMark]
 	snapZxid  atomic.Int64 // zxid of the snapshot that is being written
 }
@@ -65,7 +65,7 @@ func (st *stats) latency() *metrics.Digest {
 	return d
 }
 
-// resetStats does what srst asks for: "Server stats reset."
+// resetStats implements the srst command.
 func (s *Server) resetStats() {
 	st := &s.stats
 	for _, x := range []*metrics.Summary{&st.read, &st.update, &st.fsync, &st.snapshot, &st.election, &st.restore, &st.init} {
@@ -81,7 +81,7 @@ func (s *Server) resetStats() {
 	s.eachSeen(func(x *connStats) { x.replies = bounds{} })
 }
 
-// resetConnections does what crst asks for.
+// resetConnections implements the crst command, which resets connection statistics.
 func (s *Server) resetConnections() {
 	s.eachSeen(func(x *connStats) { *x = connStats{replies: x.replies} })
 	for _, c := range s.clients() {
@@ -106,7 +106,7 @@ func (s *Server) meter() consensus.Meter {
 	}
 }
 
-// noteLeader records the durations of elections and leaderships. Calls come one at a time.
+// recordLeaderChange updates the election and leadership metrics. It is never called concurrently.
 func (s *Server) noteLeader(st *consensus.Status, now time.Time) {
 	x := &s.stats
 	if st.Leader != st.ID {
@@ -125,7 +125,8 @@ func (s *Server) noteLeader(st *consensus.Status, now time.Time) {
 	}
 }
 
-// sizes are the sizes in bytes of the writes that were applied while this server led.
+// atomicSizeStats is a sizeStats that can be read concurrently. It tracks the writes that this server applied
+// as leader.
 type sizes struct{ last, min, max atomic.Int64 }
 
 func (z *sizes) add(n int) {
@@ -149,7 +150,8 @@ func (z *sizes) bounds() bounds {
 	return bounds{last: int(z.last.Load()), min: int(z.min.Load()), max: int(z.max.Load())}
 }
 
-// bounds holds sizes in bytes. last is 0 until there is a size.
+// sizeStats holds the last, smallest and largest observed size in bytes. last is 0 if there are no
+// observations.
 type bounds struct{ last, min, max int }
 
 func (b *bounds) add(n int) {
@@ -159,7 +161,7 @@ func (b *bounds) add(n int) {
 	}
 }
 
-// shown returns the sizes in the form of Apache ZooKeeper: -1 for none.
+// reported returns the sizes as Apache ZooKeeper reports them, with -1 if there are no observations.
 func (b bounds) shown() (last, lo, hi int) {
 	if b.last == 0 {
 		return -1, -1, -1
@@ -167,18 +169,18 @@ func (b bounds) shown() (last, lo, hi int) {
 	return b.last, b.min, b.max
 }
 
-// String returns the form of srvr.
+// String formats the sizes for srvr.
 func (b bounds) String() string {
 	last, lo, hi := b.shown()
 	return fmt.Sprintf("%d/%d/%d", last, lo, hi)
 }
 
-// connStats holds the statistics of one connection. The lock of its owner protects it.
+// connStats holds the statistics of one connection. The struct that contains it provides the locking.
 type connStats struct {
 	count           int64
 	total, min, max time.Duration
-	at              time.Duration // of the last reply, since the server's start
-	latency         time.Duration // of the last reply
+	at              time.Duration // time of the last reply, relative to server start
+	latency         time.Duration // latency of the last request
 	op              wire.Op
 	cxid            int64 // last xid of a request, plus 1; pings and other special xids do not count
 	zxid            int64
@@ -241,8 +243,8 @@ func (x *connStats) merge(o connStats) {
 // average returns the mean latency.
 func (x *connStats) average() time.Duration { return x.total / time.Duration(max(x.count, 1)) }
 
-// noteDirect records a reply that the reader goroutine has just appended, and returns the unsent bytes of the
-// outbox. Both need the outbox's lock, which is taken once this way.
+// recordDirect records a reply that the reader goroutine has just appended, and returns the number of bytes
+// buffered in the outbox. It does both so that the outbox lock is taken only once.
 func (c *conn) noteDirect(h wire.RequestHeader, began time.Time) int {
 	took := time.Since(began)
 	c.s.stats.read.Observe(took)

@@ -2,8 +2,8 @@
 
 package server
 
-// systemVersion returns "": envi can do without it.
+// systemVersion returns "", because the OS version is optional in envi output.
 func systemVersion() string { return "" }
 
-// descriptors returns false: this system does not report them.
+// descriptors reports that file descriptor counts are unavailable on this system.
 func descriptors() (open, limit int64, ok bool) { return 0, 0, false }

@@ -36,5 +36,5 @@ func descriptors() (open, limit int64, ok bool) {
 	if err != nil || syscall.Getrlimit(syscall.RLIMIT_NOFILE, &lim) != nil {
 		return 0, 0, false
 	}
-	return int64(len(names)) - 1, int64(min(lim.Cur, 1<<62)), true // one is the directory itself
+	return int64(len(names)) - 1, int64(min(lim.Cur, 1<<62)), true // exclude the descriptor used for the listing
 }

@@ -10,16 +10,16 @@ import (
 	"time"
 )
 
-// notServing is the answer of most words and admin commands while there is no leader.
+// notServing is the reply to most four-letter words and admin commands while there is no leader.
 const notServing = "This ZooKeeper instance is not currently serving requests"
 
-// word is one of the four-letter words of Apache ZooKeeper 3.9.
+// wordHandler implements a four-letter word.
 type word struct {
 	answer func(*Server, *strings.Builder, *conn)
-	always bool // also without a leader
+	always bool // available even without a leader
 }
 
-// words are those of Apache ZooKeeper 3.9, with its texts.
+// wordHandlers implements the four-letter words of Apache ZooKeeper 3.9, with the same output.
 var words = map[string]word{
 	"ruok": {func(_ *Server, b *strings.Builder, _ *conn) { b.WriteString("imok") }, true},
 	"envi": {(*Server).envi, true},
@@ -46,8 +46,8 @@ var words = map[string]word{
 	"wchs": {(*Server).wchs, false},
 }
 
-// Input that is more than a word: stmk is followed by eight bytes, and telnet sends four other bytes when the user
-// ends it.
+// Special cases: stmk is followed by an eight-byte trace mask, and telnet sends telnetClose when the user
+// interrupts it.
 const (
 	wordSetTrace = "stmk"
 	wordTelnet   = "telnet close"
@@ -78,7 +78,8 @@ func (cfg *Config) enabled(w string) bool {
 	})
 }
 
-// answerWord answers w and ends the connection. br holds what follows the word.
+// answerWord replies to the four-letter word w and closes the connection. The word itself is still unread in
+// br.
 func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	c.countReceived(len(telnetClose))
 	var b strings.Builder

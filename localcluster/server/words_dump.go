@@ -115,8 +115,8 @@ func (s *Server) dumpConnections(b *strings.Builder) {
 	}
 }
 
-// watchesByPath returns the watchers of each path. Like the words of Apache ZooKeeper, it lists watches of getData
-// and exists, not those of getChildren.
+// watchesByPath returns the sessions that watch each path. As in Apache ZooKeeper, it includes data watches
+// (getData and exists) but not child watches.
 func (s *Server) watchesByPath() map[string][]int64 {
 	all := make(map[string][]int64)
 	for path, cs := range s.watches.List(watch.Data) {

@@ -20,8 +20,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// protocolVersion is the release of Apache ZooKeeper that this server follows in its protocol and words. Clients read
-// it from srvr and envi.
+// protocolVersion is the Apache ZooKeeper release whose protocol and four-letter words this server
+// implements. Clients read it from srvr and envi.
 const protocolVersion = "3.9.0"
 
 // version is the version in srvr, stat, mntr and envi. Clients parse it; some accept only letters, digits, dots
@@ -35,8 +35,8 @@ func (s *Server) version() string {
 	return fmt.Sprintf("%s-zooctl-%s, built on %s", protocolVersion, name, buildTime().UTC().Format(layout))
 }
 
-// buildTime returns the time of the source that this program was built from. If the build has not recorded it, it is
-// the time of the program's file.
+// buildTime returns the commit time from the build information or, failing that, the executable's
+// modification time.
 func buildTime() time.Time {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, kv := range info.Settings {
@@ -53,7 +53,7 @@ func buildTime() time.Time {
 	return time.Unix(0, 0) // the file was deleted
 }
 
-// mode returns the role in the words of srvr.
+// mode returns the server's role as srvr reports it.
 func (s *Server) mode(st *consensus.Status) string {
 	switch {
 	case s.isStandalone():
@@ -108,7 +108,7 @@ func double(v float64) string {
 	return text
 }
 
-// outstanding counts the requests that wait for the log.
+// outstanding returns the number of requests queued on all connections.
 func (s *Server) outstanding() int {
 	n := 0
 	for _, c := range s.clients() {
@@ -124,8 +124,8 @@ func (s *Server) oldestFirst() []*conn {
 	return cs
 }
 
-// interest returns the interest ops that Apache ZooKeeper shows for a connection: 1 for reading, 0 for the one
-// that asks.
+// interestOps returns the Java NIO interest set that Apache ZooKeeper shows for a connection: 0 for the
+// connection that sent the query, otherwise 1 (read).
 func (c *conn) interest(asker *conn) int {
 	if c == asker {
 		return 0
@@ -229,7 +229,6 @@ func portOf(l net.Listener) int {
 	return n
 }
 
-// logDir returns the directory of the log.
 func (s *Server) logDir() string { return cmp.Or(s.cfg.LogDir, s.cfg.DataDir) }
 
 func (s *Server) conf(b *strings.Builder, _ *conn) {
@@ -293,7 +292,7 @@ func (s *Server) dirs(b *strings.Builder, _ *conn) {
 // pair is one line of envi.
 type pair struct{ key, value string }
 
-// absent is what Apache ZooKeeper shows for a missing value.
+// absent is Apache ZooKeeper's placeholder for a missing value.
 const absent = "<NA>"
 
 // environment returns the lines of envi. Properties that only a Java virtual machine has are absent.
@@ -327,7 +326,7 @@ func (s *Server) envi(b *strings.Builder, _ *conn) {
 	}
 }
 
-// systemName is the name of the operating system as Java tells it.
+// systemName returns the operating system name as Java reports it.
 func systemName() string {
 	switch runtime.GOOS {
 	case "linux":

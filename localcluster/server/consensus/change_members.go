@@ -8,23 +8,23 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// Timeouts of a leader that changes the membership, in ticks.
+// Limits for membership changes. Timeouts are in ticks.
 const (
-	// changeTicks is the time after which a leader proposes a change again that is not applied. If both are in the
-	// log, the second has no effect.
+	// changeTicks is how long the leader waits for a change to be applied before proposing it again. A
+	// duplicate in the log has no effect.
 	changeTicks = 4 * electionTicks
-	// absentTicks is how long the leader waits for a new voter that it cannot reach, idleTicks for one that it
-	// reaches but that makes no progress, and snapshotTicks for one that receives a snapshot.
+	// How long the leader waits for a new voter: absentTicks if the voter is unreachable, idleTicks if it
+	// makes no progress, and snapshotTicks if it is receiving a snapshot.
 	absentTicks   = 50
 	idleTicks     = 500
 	snapshotTicks = 6000
-	// maxLag is the number of entries by which a new voter may lag when it gets its vote.
+	// maxLag is the number of entries by which a member may lag and still be promoted to voter.
 	maxLag = 500
 )
 
-// moveMembers is called by the loop at every tick. On the leader it moves the membership towards the machine's
-// target, one step at a time: new members first get the log without a vote; when the new voters have it, all votes
-// change at once, by joint consensus. A leader that is going to lose its vote first transfers leadership.
+// reconcileMembers runs on every tick of the Raft loop. On the leader, it moves the membership one step
+// towards the machine's target. New members first join as learners. Once they have caught up, the voter set
+// changes atomically by joint consensus. A leader that is about to lose its vote transfers leadership first.
 func (n *Node) moveMembers() {
 	m := n.members.Load()
 	if n.rn.BasicStatus().RaftState != raft.StateLeader {
@@ -52,7 +52,7 @@ func (n *Node) moveMembers() {
 		n.retryChangeIn--
 		return
 	}
-	if gone { // first: the same id may join again with other data
+	if gone { // remove stopped servers first, because their IDs may rejoin with different data
 		n.change(m, peers(m.now))
 		return
 	}
@@ -77,13 +77,14 @@ func (n *Node) moveMembers() {
 	}
 }
 
-// endChange proposes the entry that ends a joint consensus. The Raft library proposes it itself when it applies
-// the first entry of the change, but not during a leadership transfer; then it would wait for another entry.
+// leaveJointConsensus proposes the entry that completes a joint consensus. The Raft library normally does
+// this when it applies the change, but during a leadership transfer it would wait until another entry
+// arrives.
 func (n *Node) endChange() {
 	n.retryChangeIn--
 	if n.retryChangeIn <= 0 {
 		n.retryChangeIn = changeTicks
-		_ = n.rn.ProposeConfChange(new(pb.ConfChangeV2)) // it has no effect if the change has ended
+		_ = n.rn.ProposeConfChange(new(pb.ConfChangeV2)) // no effect if the change is already complete
 	}
 }
 
@@ -101,7 +102,7 @@ func isVoter(all []Peer, id uint64) bool {
 	return slices.ContainsFunc(all, func(p Peer) bool { return p.ID == id && !p.Observer })
 }
 
-// newcomers returns those of the wanted members that are not members yet, as observers.
+// newcomers returns the peers in want that are not yet members, marked as observers.
 func newcomers(now []member, want []Peer) []Peer {
 	var extra []Peer
 	for _, p := range want {
@@ -113,8 +114,8 @@ func newcomers(now []member, want []Peer) []Peer {
 	return extra
 }
 
-// change proposes a new list of members. A server that is not in it loses its vote; it keeps receiving the log for
-// as long as it runs.
+// proposeMembers proposes a new member list. A server that is not in the list loses its vote, but keeps
+// receiving the log for as long as it runs.
 func (n *Node) change(m *membership, want []Peer) {
 	cc, next := &pb.ConfChangeV2{}, members(want)
 	add := func(typ pb.ConfChangeType, id uint64) {
@@ -141,14 +142,14 @@ func (n *Node) change(m *membership, want []Peer) {
 			add(pb.ConfChangeAddNode, p.ID)
 		}
 	}
-	if len(cc.Changes) == 0 { // only addresses change; a change without any entry would end a joint consensus
+	if len(cc.Changes) == 0 { // only addresses change; Raft would take an empty change as leaving joint consensus
 		add(pb.ConfChangeUpdateNode, n.cfg.ID)
 	}
 	n.retryChangeIn = changeTicks
 	_ = n.rn.ProposeConfChange(cc) // moveMembers proposes it again if it is lost
 }
 
-// votersState says whether the future voters are ready to vote.
+// votersState describes whether the target voters are ready to vote.
 type votersState int
 
 const (
@@ -164,9 +165,9 @@ type newVoter struct {
 	absent int // ticks without a connection
 }
 
-// caughtUp reports whether the new voters have the log. The leader does not wait forever for those that it cannot
-// reach or that make no progress: without them, a quorum of the new voters must be up to date, as in Apache
-// ZooKeeper.
+// caughtUp reports whether the target voters are up to date. The leader eventually stops waiting for voters
+// that are unreachable or make no progress. The change can then proceed only if a quorum of the target voters
+// is up to date, as in Apache ZooKeeper.
 func (n *Node) caughtUp(m *membership, want []Peer) votersState {
 	if n.newVoters == nil {
 		n.newVoters = make(map[uint64]*newVoter)

@@ -15,19 +15,19 @@ import (
 // Peer is one member of the ensemble.
 type Peer struct {
 	ID       uint64
-	Addr     string // host:port of its listener for peers
-	Observer bool   // it gets the log but has no vote
+	Addr     string // host:port on which it accepts peer connections
+	Observer bool   // receives the log but does not vote
 
-	// The package stores these with the member and does not use them.
+	// Election and Client are addresses that this package stores but does not use.
 	Election, Client string
 }
 
 // Config describes a node.
 type Config struct {
 	ID       uint64
-	Peers    []Peer // all first members, including this one; the same list on every server. A data directory that has members overrides it
-	Join     bool   // a node without data waits until the ensemble adds it; Peers only has addresses to try
-	Dir      string // used by this node alone; created if missing
+	Peers    []Peer // initial members, including this node; identical on every server; overridden by the members stored in Dir
+	Join     bool   // a node without data waits to be added; Peers then only supplies addresses
+	Dir      string // data directory, used by this node only; created if missing
 	LogDir   string // directory of the log, if not Dir; used by this node alone
 	Listener net.Listener
 	Secret   []byte // shared by all peers; the handshake checks it
@@ -36,25 +36,26 @@ type Config struct {
 
 	Tick          time.Duration // unit of the timeouts between nodes; 0 is 20 ms. The election timeout is 25 to 50 ticks
 	NoSync        bool          // do not fsync
-	SnapshotBytes int64         // minimum growth of the log between two snapshots; 0 is 16 MiB. The size of the last snapshot, if that is larger
+	SnapshotBytes int64         // minimum log growth between snapshots, raised to the size of the last snapshot; default 16 MiB
 	SnapshotCount uint64        // maximum number of proposals between two snapshots; 0 is no limit
 	KeepBytes     int64         // size of the applied entries kept in memory for slow followers; 0 is 8 MiB
 	Meter         Meter
 
-	// CheckMembers, if set, gets the members in the data directory before the node starts. Its error is that of Start.
+	// CheckMembers, if set, is called with the members stored in Dir before the node starts. If it returns an
+	// error, Start fails with that error.
 	CheckMembers func(StoredMembers) error
 
-	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Logf func(format string, args ...any)
 
 	sync func(*os.File) error // replaces fsync in tests
-	now  func() time.Time     // replaces the clock of the ticks in tests
+	now  func() time.Time     // replaces time.Now for counting ticks in tests
 }
 
-// Meter receives the times that the disk takes. Its functions may be nil. The node's goroutines call them, so they
-// must not block.
+// Meter holds optional callbacks that receive the durations of disk operations. They run on the node's
+// goroutines and must not block.
 type Meter struct {
 	Synced    func(time.Duration) // after each fsync of the log
 	Snapshots func(time.Duration) // after each snapshot that this node has written
@@ -67,16 +68,16 @@ type Entry struct {
 	Payloads    [][]byte // in order; valid only during Apply
 }
 
-// Status is the state of a node, and what it knows of the leader.
+// Status is a node's view of its own role and of the leader.
 type Status struct {
 	ID, Leader      uint64 // Leader is 0 if no leader is known
-	NoLeader        bool   // there has been no leader for longer than an election takes, or this node is no member
+	NoLeader        bool   // there has been no leader for longer than an election takes, or this node is not a member
 	Adrift          bool   // Deprecated: NoLeader.
 	Term            uint64
 	Commit, Applied uint64
-	Role            string // "leader", "follower", "observer", "candidate", or "none" for a node that is no member
-	Voters          int    // in the ensemble
-	Followers       int    // on the leader: the connected ones that it has heard from
+	Role            string // "leader", "follower", "observer", "candidate", or "none" for a non-member
+	Voters          int    // number of voting members
+	Followers       int    // on the leader, the number of connected and recently active peers
 }
 
 // Machine is the replicated state machine. The node calls all methods but Receive from one goroutine, one at a
@@ -90,52 +91,55 @@ type Machine interface {
 	Snapshot() (write func(io.Writer) error)
 	// Restore replaces the state by one that Snapshot has written.
 	Restore(io.Reader) error
-	// Receive takes a message that a peer sent with Send. The goroutine of that peer's connection calls it.
+	// Receive handles a message that a peer sent with [Node.Send]. It runs on the goroutine that reads that
+	// peer's connection.
 	Receive(from uint64, msg []byte)
-	// Members reports the membership as of an entry or, before the first entry, the first members. The calls come
-	// in the order of Apply.
+	// Members reports the membership as of entry e, starting with the initial members. Calls to Members and
+	// Apply are made in log order.
 	Members(e Entry, members []Peer)
 	// Target returns the membership that the replicated state asks for, or nil. The leader moves the ensemble
 	// towards it.
 	Target() []Peer
-	// Unreachable tells the machine of the leader that no quorum of the voters in its target is reachable and up
-	// to date. The machine may propose to give the target up. The call may come several times.
+	// Unreachable is called on the leader if no quorum of the target voters is reachable and up to date. The
+	// machine may respond by proposing to abandon the target. Unreachable may be called repeatedly.
 	Unreachable(target []Peer)
 	// Changed reports a new leader, term or role, or a broken connection to the leader. Any proposal made on this
 	// node before may be lost.
 	Changed(Status)
 }
 
-// Errors of a refused proposal.
+// Errors that reject a proposal or stop a node.
 var (
 	ErrNoLeader = errors.New("no leader is known")
 	ErrStopped  = errors.New("node is stopped")
 	ErrTooLong  = errors.New("proposal is too long")
-	// ErrNotFirst stops a node that was started as one of the first members of an ensemble which runs without it.
-	// Its first state would differ from that of the others. It can start again with Config.Join after [Discard].
+	// ErrNotFirst stops a node that was configured as an initial member of an ensemble that is already
+	// running without it. Its initial state would differ from the ensemble's. After [Discard], it can restart
+	// with Config.Join.
 	ErrNotFirst = errors.New("the ensemble is already running, and this server is not a member")
 )
 
-// maxPayload limits one proposal, and maxBatch the size of an entry that holds several, in bytes.
+// Size limits in bytes: maxPayload for one proposal, and maxBatch for an entry that batches several
+// proposals.
 const (
 	maxPayload    = 64 << 20
 	maxBatch      = 1 << 20
 	maxFirstBatch = 64 << 10 // initial capacity of a batch, at most
 )
 
-// Times between nodes, in ticks.
+// Raft timing, in ticks.
 const (
-	// electionTicks is the shortest election timeout: an election may start after so many ticks without a
-	// message from the leader. It lets a leader keep its role on a busy machine where it gets no processor
-	// time for a while. If the leader's process has ended, the other nodes do not wait; see
-	// forgetDeadLeader.
+	// electionTicks is the minimum election timeout. It is long enough for a leader to survive being starved
+	// of CPU time on a busy machine. If the leader's process has exited, the other nodes skip the timeout;
+	// see forgetDeadLeader.
 	electionTicks = 25
-	// heartbeatTicks is the time between two heartbeats of the leader. Two fit into the shortest election
-	// timeout. Heartbeats are what wakes up idle servers.
+	// heartbeatTicks is the leader's heartbeat interval. Two heartbeats fit into the minimum election
+	// timeout. The interval also determines how often idle servers wake up.
 	heartbeatTicks = 10
-	// noLeaderTicks is the time without a leader after which [Status].NoLeader is set: one election without
-	// a winner, and a second one. Until then clients stay connected, because a client that tries each server
-	// once would find none that serves. slowElectionTicks is the same for a node that hears from a quorum.
+	// noLeaderTicks is the time without a leader after which [Status].NoLeader is set. It allows for one
+	// inconclusive election and a second attempt. Clients stay connected until then, because a client that
+	// tries each server once would find none available. slowElectionTicks applies instead if the node is in
+	// contact with a quorum.
 	noLeaderTicks     = 30
 	slowElectionTicks = 5 * noLeaderTicks
 )

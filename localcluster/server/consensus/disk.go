@@ -20,27 +20,27 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
-// format is the layout of a data directory. This version also reads previousFormat, which lacks members that have
-// left, and refuses any other.
+// format is the content of the VERSION file and identifies the data directory layout. previousFormat, which
+// cannot represent members that have left, is also accepted. All other formats are rejected.
 const (
 	format         = "zooctl data 5\n"
 	previousFormat = "zooctl data 4\n"
 )
 
-// disk is a node's data directory. The appender owns it.
+// disk is a node's data directory. The appender goroutine owns it.
 //
-//	VERSION   the format
-//	wal/      the log, unless it has its own directory
+//	VERSION   the format version
+//	wal/      the write-ahead log, unless it has its own directory
 //	snap/     the last two snapshots
-//	peers     identities of the peers' data; see knownPeers
-//	returning exists if the node has lost its data before; see refusesToFound
+//	peers     the peers' data IDs; see knownPeers
+//	returning exists if the node has lost its data before; see rejectsBootstrapVote
 type disk struct {
 	dir    string
 	logs   string // parent of wal/
-	number uint64 // random identity of this data; see knownPeers
+	number uint64 // random ID of this data directory; see knownPeers
 	wal    *wal.Log
 	hard   *pb.HardState
-	marks  []mark // of the snapshots on disk, oldest first
+	marks  []mark // the snapshots on disk, oldest first
 	buf    []byte
 }
 
@@ -79,7 +79,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 			return nil, nil, errors.Join(err, w.Close())
 		}
 	}
-	p.marks = p.marks[max(len(p.marks)-2, 0):] // older entries are deleted
+	p.marks = p.marks[max(len(p.marks)-2, 0):] // the log entries for older snapshots have been deleted
 	m, err := d.restore(cfg, p.marks)
 	if err != nil {
 		return nil, nil, errors.Join(err, w.Close())
@@ -95,8 +95,8 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	return d, st, nil
 }
 
-// setInitialState sets the state of a new data directory. All first members start with the same empty snapshot at
-// index 1, which lists the members. A node that joins later starts with nothing.
+// setInitialState sets the state of a new data directory. All initial members start with the same empty
+// snapshot at index 1, which lists the members. A node that joins later starts with no snapshot.
 func (d *disk) setInitialState(cfg *Config) error {
 	var number [8]byte
 	if _, err := rand.Read(number[:]); err != nil {
@@ -115,18 +115,19 @@ func (d *disk) setInitialState(cfg *Config) error {
 	return nil
 }
 
-// head returns the first record of a segment. It repeats what is needed from older segments, so that they can be
-// deleted.
+// segmentHead returns the first record of a new log segment. It repeats the data ID, hard state and snapshot
+// marks, so that older segments can be deleted.
 func (d *disk) head() []byte {
 	b := appendHard(appendUints([]byte{itemData}, d.number), d.hard)
 	for _, m := range d.marks {
-		m.replaces = false // the record of the snapshot itself says so
+		m.replaces = false // only the original mark may invalidate earlier entries
 		b = appendMark(b, m)
 	}
 	return b
 }
 
-// Discard deletes the data of a node that [ErrNotFirst] or [ErrLostData] has stopped. The directories are those of its Config.
+// Discard deletes the data of a node that stopped with [ErrNotFirst] or [ErrLostData]. dir and logDir are the
+// node's Config.Dir and Config.LogDir.
 func Discard(dir, logDir string) error {
 	d := &disk{dir: dir, logs: cmp.Or(logDir, dir)}
 	return errors.Join(os.RemoveAll(d.walDir()), os.RemoveAll(d.snapDir()), os.RemoveAll(knownPeersFile(dir)))
@@ -195,7 +196,7 @@ func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
 			hard = &pb.HardState{Term: m.Term, Vote: m.Vote, Commit: m.Commit}
 		}
 	}
-	// The commit index alone is not worth an fsync: a restart learns it again.
+	// A new commit index alone is not worth an fsync, because the node learns it again after a restart.
 	if len(b) > 0 || hard.GetTerm() != d.hard.GetTerm() || hard.GetVote() != d.hard.GetVote() {
 		b = appendHard(b, hard)
 		if err := d.wal.Append(b, tag); err != nil {
@@ -214,7 +215,7 @@ func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
 // newestSnapshot returns the index of the newest snapshot.
 func (d *disk) newestSnapshot() uint64 { return d.marks[len(d.marks)-1].index }
 
-// addToMemory adds to the log in memory what has been written to disk.
+// addToMemory adds persisted entries and snapshots to the in-memory log.
 func (d *disk) addToMemory(ms []*pb.Message, st *storage) error {
 	for _, m := range ms {
 		if !raft.IsEmptySnap(m.Snapshot) {
@@ -229,7 +230,8 @@ func (d *disk) addToMemory(ms []*pb.Message, st *storage) error {
 	return st.SetHardState(d.hard)
 }
 
-// dropOld adds the new snapshots and deletes all but the last two, with the entries that only older ones need.
+// compact records the new snapshots, then deletes all but the last two snapshots and the log segments that
+// precede them.
 func (d *disk) dropOld(fresh []mark) error {
 	if len(fresh) == 0 {
 		return nil

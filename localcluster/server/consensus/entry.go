@@ -2,14 +2,14 @@ package consensus
 
 import "encoding/binary"
 
-// The data of an entry is the leader's clock, followed by the payloads, each after its length.
+// An entry's data consists of the leader's timestamp followed by length-prefixed payloads.
 const (
 	timeLen   = 8
 	lengthLen = 4
 )
 
-// newBatch returns the start of an entry with capacity for that many bytes of payload. The loop sets the time when
-// it proposes the entry.
+// newBatch returns an empty entry buffer with capacity for a payload of room bytes. The Raft loop fills in
+// the timestamp when it proposes the entry.
 func newBatch(room int) []byte { return make([]byte, timeLen, timeLen+lengthLen+max(room, 256)) }
 
 func appendPayload(b, payload []byte) []byte {

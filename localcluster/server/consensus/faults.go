@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// Link is a simulated fault of the connection between this node and one peer. The zero value is no fault, and so
-// is a peer that is not listed.
+// Link describes a simulated fault on the connection between this node and one peer. The zero value means no
+// fault.
 //
-// In a partition, frames are lost while connections stay open. Neither side gets an error; each notices by its own
-// timeouts. A follower misses its leader after 25 to 50 ticks, a leader its quorum within 50 ticks: 500 ms to 1 s
-// with the default tick. When the fault is removed, connections that have lost frames are closed and dialled
-// again, because a stream must have no gap.
+// During a partition, frames are dropped while connections stay open. Neither side gets an error, so each
+// relies on its own timeouts. A follower detects the loss of its leader after 25 to 50 ticks, and a leader
+// detects the loss of its quorum within 50 ticks (500ms to 1s with the default tick). When the fault is
+// removed, connections that dropped frames are closed and redialled, because a stream must not have gaps.
 //
-// Each node only follows its own table. To cut two nodes off from each other, set Mute and Deaf on one of them, or
-// Mute on both.
+// Each node applies only its own faults. To cut two nodes off from each other, set Mute and Deaf on one of
+// them, or Mute on both.
 type Link struct {
 	Peer  uint64
 	Mute  bool          // frames to the peer are lost
@@ -39,7 +39,7 @@ func (n *Node) SetLinks(faults []Link) {
 	}
 	for in := range n.inbounds {
 		if f := table[in.id]; in.lost.Load() && !f.Deaf {
-			_ = in.nc.Close() // the goroutine that reads it notices
+			_ = in.nc.Close() // unblocks the receiving goroutine
 		}
 	}
 }
@@ -64,9 +64,9 @@ func (n *Node) registerInbound(in *inbound) (forget func()) {
 	}
 }
 
-// dropsIncoming reports whether a frame that has just come is lost, and whether the connection must end because
-// frames were lost on it and the fault is removed. It checks the fault again after it has set in.lost: either this
-// check sees the new table, or SetLinks sees in.lost.
+// dropsIncoming reports whether to drop a frame that has just arrived, and whether to close the connection
+// because it has a gap and the fault is over. It rechecks the fault after setting in.lost to avoid a race
+// with SetLinks: either this check sees the new table, or SetLinks sees in.lost.
 func (n *Node) dropsIncoming(in *inbound) (lost, over bool) {
 	if !n.fault(in.id).Deaf {
 		return false, in.lost.Load()
@@ -75,8 +75,8 @@ func (n *Node) dropsIncoming(in *inbound) (lost, over bool) {
 	return true, !n.fault(in.id).Deaf
 }
 
-// holdUntilHealed leaves a connection without an answer until the peer gives up, at the deadline of its handshake,
-// or until SetLinks removes the fault.
+// holdUntilHealed ignores a new connection on a cut link until the handshake times out or SetLinks removes
+// the fault.
 func (n *Node) holdUntilHealed(in *inbound) {
 	in.lost.Store(true)
 	if n.fault(in.id).cut() {
@@ -90,7 +90,7 @@ func (l *link) setFault(f Link) {
 	defer l.mu.Unlock()
 	l.fault = f
 	if l.lost && !f.Mute && l.conn != nil {
-		_ = l.conn.Close() // the sending goroutine notices
+		_ = l.conn.Close() // the link then redials
 	}
 	wake(l.wakeSender)
 }
@@ -112,15 +112,15 @@ func (l *link) waitUntilHealed() {
 	}
 }
 
-// delayedFrames are frames that are sent together at the same time.
+// delayedFrames is a batch of frames to be sent at the due time.
 type delayedFrames struct {
 	b     []byte
 	snaps int // number of snapshots among them
 	due   time.Time
 }
 
-// takeQueue takes the queued frames, unless another goroutine is writing. mine says that the caller is that
-// goroutine.
+// takeQueue removes and returns the queued frames, unless another goroutine is writing. isWriter means that
+// the caller itself set l.busy.
 func (l *link) takeQueue(mine bool) (p delayedFrames, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,14 +13,14 @@ import (
 	"time"
 )
 
-// Two peers prove to each other that they know the secret of the ensemble without sending it: each answers the
-// other's random challenge with an HMAC over the whole exchange. The side that dials starts:
+// Peers authenticate each other by challenge-response, without sending the ensemble's secret: each answers
+// the other's random challenge with an HMAC over the whole exchange. The dialing side first sends:
 //
-//	magic, own id, id of the peer, identity of its data, version of its membership,
-//	challenge, length of its address (1 byte), address
+//	magic, own ID, peer's ID, data ID, membership version,
+//	challenge, address length (1 byte), address
 //
-// The other side answers with its challenge, the identity of its data, the version of its membership and a
-// verdict. Integers have 8 bytes.
+// The accepting side replies with its challenge, data ID, membership version and a verdict. Integers are 8
+// bytes long. See knownPeers for data IDs.
 const (
 	handshakeMagic = "zooctl2\n"
 	challengeLen   = 32
@@ -30,14 +30,14 @@ const (
 	maxAddr        = 255
 )
 
-// Verdicts of the side that accepts.
+// Verdicts that the accepting side returns about the dialing node.
 const (
 	verdictPeer     byte = 1
-	verdictNoMember byte = 2 // the side that dials is not in the membership
-	verdictLostData byte = 3 // it had other data before
+	verdictNoMember byte = 2 // the node is not a member
+	verdictLostData byte = 3 // the node previously had a different data ID
 )
 
-// identity is how a node introduces itself.
+// identity is the information that a node sends about itself in a handshake.
 type identity struct {
 	id, number, version uint64
 	addr                string
@@ -45,7 +45,8 @@ type identity struct {
 
 var errSecret = fmt.Errorf("%w: the peer does not know the secret of this cluster", errRefused)
 
-// proof returns the HMAC of one side. role makes the two sides differ, so that neither can send back the other's.
+// proof returns one side's HMAC. Including role prevents a reflection attack, in which one side sends back
+// the other's proof.
 func proof(secret []byte, role string, hello, challenge []byte) []byte {
 	h := hmac.New(sha256.New, secret)
 	h.Write([]byte(role)) // Write of a hash never fails
@@ -54,13 +55,13 @@ func proof(secret []byte, role string, hello, challenge []byte) []byte {
 	return h.Sum(nil)
 }
 
-// peerAnswer is what the accepting side says of itself.
+// peerAnswer is the accepting side's handshake reply.
 type peerAnswer struct {
-	number, version uint64 // identity of its data, version of its membership
+	number, version uint64 // the peer's data ID and membership version
 	verdict         byte
 }
 
-// dialHandshake is the handshake of the side that dials.
+// dialHandshake performs the dialing side of the handshake.
 func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peerAnswer, err error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTime))
 	hello := []byte(handshakeMagic)
@@ -91,14 +92,15 @@ func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peer
 
 // inbound is a connection that a peer has dialled.
 type inbound struct {
-	identity  // of the peer
+	identity
 	nc        net.Conn
 	hello     []byte
 	lost      atomic.Bool // a frame on it was dropped; see Link
-	nonMember bool        // the peer was no member when it connected; under peersMu
+	nonMember bool        // the peer was not a member when it connected; guarded by peersMu
 }
 
-// acceptHandshake is the first half of the accepting side: it reads the introduction of the peer.
+// acceptHandshake starts the accepting side of the handshake by reading the peer's hello. [inbound.answer]
+// completes it.
 func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTime))
 	hello := make([]byte, helloLen, helloLen+maxAddr)
@@ -127,7 +129,7 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	return in, nil
 }
 
-// answer is the second half: it sends the verdict, and each side proves that it knows the secret.
+// answer completes the handshake: it sends the verdict and this node's proof, then verifies the peer's proof.
 func (in *inbound) answer(secret []byte, me identity, verdict byte) error {
 	said := challenge()
 	for _, v := range [...]uint64{me.number, me.version} {
@@ -149,6 +151,6 @@ func (in *inbound) answer(secret []byte, me identity, verdict byte) error {
 
 func challenge() []byte {
 	b := make([]byte, challengeLen)
-	_, _ = rand.Read(b) // crypto/rand ends the program instead of failing
+	_, _ = rand.Read(b) // crypto/rand.Read never returns an error
 	return b
 }

@@ -11,14 +11,14 @@ import (
 	"sync"
 )
 
-// knownPeers remembers on disk which data each peer had at the first contact. Each data directory has a random
-// identity. A member that returns with another one has lost its log, and with it its votes and the entries that it
-// acknowledged, so it must not take part as the same member.
+// knownPeers persists the data ID that each peer had at first contact. A data ID is a random number assigned
+// when a data directory is created. A member that returns with a different data ID has lost its log,
+// including its votes and acknowledged entries, so Raft safety forbids it from acting as the same member.
 //
-// A server that lost its data before any contact looks like one that starts for the first time.
+// A server that lost its data before any contact is indistinguishable from a new server.
 //
-// The file has a line for each peer: id, index of the entry that added it, identity of its data, checksum. The
-// line is on disk before any message of the peer counts. A line that a crash has truncated is ignored.
+// The file has one line per peer: server ID, index of the entry that added it, data ID, and checksum. The
+// line is synced before any message from the peer is processed. A line truncated by a crash is ignored.
 type knownPeers struct {
 	file   string
 	noSync bool
@@ -63,21 +63,20 @@ func line(id uint64, peer peerData) string {
 	return fmt.Sprintf("%s %08x", s, crc32.Checksum([]byte(s), castagnoli()))
 }
 
-// dataNumber returns the identity of the data that a member had at the first contact, or 0.
+// dataIDOf returns the data ID recorded for a member, or 0 if there is none.
 func (a *knownPeers) dataNumber(m *member) uint64 {
 	if m == nil {
 		return 0
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if peer := a.byID[m.ID]; peer.since >= m.since { // a node that replays its log has old members for a while
+	if peer := a.byID[m.ID]; peer.since >= m.since { // the record can be newer than m while the log is being replayed
 		return peer.number
 	}
 	return 0
 }
 
-// record stores the identity of a member's data and returns when it is on disk. It fails if the member had other
-// data before.
+// record persists a member's data ID. It fails if the member previously had a different data ID.
 func (a *knownPeers) record(m *member, number uint64) error {
 	if m == nil {
 		return nil // not a member yet
@@ -97,12 +96,12 @@ func (a *knownPeers) record(m *member, number uint64) error {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	_, err = a.lookUp(m.ID, peer, true) // another connection of the peer may have been faster
+	_, err = a.lookUp(m.ID, peer, true) // another connection to the same peer may have raced with this call
 	return err
 }
 
-// lookUp reports whether a member is known with that data, and fails if it is known with other data. With note it
-// adds an unknown member.
+// lookUp reports whether a member is recorded with the given data ID, and fails if it is recorded with a
+// different one. If insert is set, an unknown member is added to the in-memory table.
 func (a *knownPeers) lookUp(id uint64, peer peerData, note bool) (known bool, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -1,7 +1,7 @@
 package consensus
 
-// Learners returns, on the leader, the followers and observers that are connected and that it has heard from, and
-// the number of servers that still receive the log after they have left the ensemble.
+// Learners returns the connected, recently active followers and observers, and the number of removed servers
+// that still receive the log. It returns nothing unless this node is the leader.
 func (n *Node) Learners() (all []Peer, left int) {
 	if n.status.Load().Role != "leader" {
 		return nil, 0

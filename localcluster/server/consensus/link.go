@@ -29,10 +29,10 @@ const (
 	maxFrame       = 1 << 30   // a snapshot is a single frame
 	maxQueue       = 256 << 20 // bytes that may be queued for a peer; beyond that the link is closed
 	keepQueue      = 64 << 10  // largest buffer that is kept for reuse
-	firstRead      = 64 << 10  // bytes that are allocated for a frame before any of it has come
+	firstRead      = 64 << 10  // initial allocation for an incoming frame, in bytes
 	minRedialPause = 2 * time.Millisecond
 	maxRedialPause = 50 * time.Millisecond
-	// refusedRedialPause is the pause after a handshake that either side has refused.
+	// rejectedRedialPause is the delay before redialling after either side has rejected the handshake.
 	refusedRedialPause = time.Second
 )
 
@@ -41,26 +41,26 @@ var (
 	errRefused   = errors.New("refused")
 )
 
-// link sends to one peer, on a connection that this node dials. What the peer sends comes on another one, which
-// the peer dials. run connects again for as long as the peer is a member.
+// link is the outgoing connection to one peer. Traffic from the peer arrives on a separate connection, which
+// the peer dials. run keeps reconnecting for as long as the peer is a member.
 type link struct {
 	n       *Node
 	peer    uint64
 	up      atomic.Bool
-	ctx     context.Context // ends with the node, or when the peer is removed
+	ctx     context.Context // canceled when the node stops or the peer is removed
 	stop    context.CancelFunc
-	logged  atomic.Bool // the reason of a failed connection is in the log
-	refused atomic.Bool // nothing listens at the peer's address: its process has ended
+	logged  atomic.Bool // the current connection failure has already been logged
+	refused atomic.Bool // the last dial was refused, which means that the peer's process has exited
 
-	connections  atomic.Int64  // how many it has had
-	emptiedSince atomic.Uint64 // the entry that added the peer, if it has lost its data since and waits; else 0
+	connections  atomic.Int64  // number of connections established so far
+	emptiedSince atomic.Uint64 // the peer's addedIndex if it has lost its data and is waiting to rejoin, otherwise 0
 
 	lastFrameTick atomic.Int64 // tick of the last frame from the peer
-	leads         atomic.Bool  // the peer has sent messages of a leader on its present connection
+	leads         atomic.Bool  // the peer has acted as leader on its current connection
 
 	mu         sync.Mutex
 	addrs      []string                  // addresses to try
-	nonMember  uint64                    // 0 for a member; otherwise the version of the membership that the peer knows
+	nonMember  uint64                    // 0 for a member; otherwise the membership version that the peer reported
 	conn       net.Conn                  // nil while disconnected
 	tryWrite   func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
 	busy       bool                      // a goroutine is writing, or holds frames that come before queue
@@ -78,7 +78,7 @@ func newLink(n *Node, peer uint64, addrs []string) *link {
 	return l
 }
 
-// run connects to the peer and sends to it, again and again until the link's context ends.
+// run dials the peer and sends frames, reconnecting with backoff until l.ctx is done.
 func (l *link) run() {
 	defer l.stop()
 	wait := minRedialPause
@@ -103,7 +103,8 @@ func (l *link) run() {
 	}
 }
 
-// noteRefused notes whether the peer's process has ended. The loop checks whether it was the leader.
+// recordRefused records whether a dial was refused. On a change it wakes the Raft loop, which checks whether
+// the leader has died.
 func (l *link) noteRefused(err error) {
 	if dead := tcp.IsRefused(err); dead != l.refused.Swap(dead) {
 		wake(l.n.wakeLoop)
@@ -119,7 +120,7 @@ func (l *link) pause(d time.Duration) {
 	}
 }
 
-// dial connects to the peer. Each try takes the next of its addresses.
+// dial connects to the peer. Successive attempts rotate through its addresses.
 func (l *link) dial(try int) (net.Conn, error) {
 	l.mu.Lock()
 	addr := l.addrs[try%len(l.addrs)]
@@ -133,7 +134,7 @@ func (l *link) dial(try int) (net.Conn, error) {
 		}
 		_ = nc.Close()
 	}
-	expected := tcp.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or this link has ended
+	expected := tcp.IsRefused(err) || l.ctx.Err() != nil // the peer has not started yet, or the link was stopped
 	if !expected && !l.logged.Swap(true) {
 		l.n.cfg.logf("peer %d at %s: %v", l.peer, addr, err)
 	}
@@ -169,8 +170,8 @@ func (l *link) handshake(nc net.Conn) error {
 	return nil
 }
 
-// serve sends frames until the connection breaks. A second goroutine reads, only to notice that the peer has
-// closed the connection; it ends when the connection is closed.
+// serve sends frames until the connection breaks. A second goroutine reads from the connection only to detect
+// that the peer has closed it.
 func (l *link) serve(nc net.Conn) {
 	l.mu.Lock()
 	l.conn = nc
@@ -186,9 +187,9 @@ func (l *link) serve(nc net.Conn) {
 	l.n.connected = append(l.n.connected, l.peer)
 	l.n.mu.Unlock()
 	wake(l.n.wakeLoop)
-	defer closeOn(l.ctx.Done(), nc)() // Stop does not wait for a peer that does not read
+	defer closeOn(l.ctx.Done(), nc)() // unblock writes, so that Stop does not wait for a peer that is not reading
 	gone := make(chan struct{})
-	go func() { // ends when serve closes nc, which then waits for it
+	go func() { // exits when nc is closed; the deferred function below waits for it
 		defer close(gone)
 		_, _ = io.Copy(io.Discard, nc)
 	}()
@@ -204,9 +205,10 @@ func (l *link) serve(nc net.Conn) {
 	l.sendLoop(nc, gone)
 }
 
-// sendLoop sends what flush leaves to it, and delays it if the link has a delay, until the connection breaks.
+// sendLoop writes the frames that flush could not write directly, and applies any simulated delay. It returns
+// when the connection breaks or the link is stopped.
 func (l *link) sendLoop(nc net.Conn, gone <-chan struct{}) {
-	var delayed []delayedFrames // in order; at most one without a delay
+	var delayed []delayedFrames // in send order; holds at most one batch unless a delay is set
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for {
@@ -260,9 +262,9 @@ func (l *link) flush() {
 	n, err := try(b)
 	l.mu.Lock()
 	switch {
-	case l.conn != nc: // the connection was replaced, and what it carried is lost anyway
+	case l.conn != nc: // the connection was replaced, so its frames are lost anyway
 	case err != nil:
-		_ = nc.Close() // sendLoop notices
+		_ = nc.Close() // makes sendLoop return
 	default:
 		if n < len(b) {
 			l.queue = append(b[n:], l.queue...)
@@ -347,13 +349,14 @@ func (l *link) sendRaft(m *pb.Message) error {
 	return nil
 }
 
-// checkRoom fails if n more bytes must not be queued. The caller holds the lock.
+// checkRoom returns an error if the link is down or n more bytes would overflow the queue. An overflow also
+// closes the connection. The caller holds l.mu.
 func (l *link) checkRoom(n int) error {
 	switch {
 	case l.conn == nil:
 		return fmt.Errorf("peer %d cannot be reached", l.peer)
 	case len(l.queue) > 0 && len(l.queue)+n > maxQueue:
-		_ = l.conn.Close() // sendLoop notices
+		_ = l.conn.Close() // makes sendLoop return
 		return errQueueFull
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// loop owns the Raft state. It ends with the context.
+// loop is the Raft loop, the only goroutine that uses the Raft state. It runs until n.ctx is done.
 func (n *Node) loop() {
 	defer func() {
 		n.publish(Status{ID: n.cfg.ID, Role: "follower", NoLeader: true, Term: n.status.Load().Term})
@@ -34,7 +34,7 @@ func (n *Node) loop() {
 		}
 		ticks, stalled := clock.ticksElapsed(n.cfg.now(), n.cfg.Tick)
 		if stalled && n.status.Load().Leader == n.cfg.ID {
-			for peer := range *n.links.Load() { // the few ticks may not bring a heartbeat
+			for peer := range *n.links.Load() { // stalledTicks may be too few ticks to trigger a heartbeat
 				n.announceTo(peer)
 			}
 			n.flushLinks()
@@ -62,17 +62,19 @@ func (n *Node) loop() {
 	}
 }
 
-// clock counts the ticks of a node.
+// clock converts elapsed time into Raft ticks.
 type clock struct {
 	last  time.Time // time of the last tick
 	sleep int       // ticks until the loop wakes up by itself
 }
 
-// stalledTicks is what a stall counts for. A node wakes up eight times before stalls add up to a timeout.
+// stalledTicks is the number of ticks counted for a stall of any length. A node can wake from eight stalls
+// before they add up to an election timeout.
 const stalledTicks = 3
 
-// ticksElapsed returns the number of ticks since the last call. If the process was stopped or got no processor time, only
-// a few count: the messages of its peers may be waiting to be read, or the peers have stalled, too.
+// ticksElapsed returns the number of ticks since the last call. If the process was suspended or starved of
+// CPU time, it returns only stalledTicks. This prevents a needless election while the peers' messages are
+// waiting to be read, or when the peers have stalled too.
 func (c *clock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stalled bool) {
 	ticks = int(now.Sub(c.last) / tick)
 	if ticks > max(c.sleep, heartbeatTicks)+1 {
@@ -83,14 +85,14 @@ func (c *clock) ticksElapsed(now time.Time, tick time.Duration) (ticks int, stal
 	return ticks, false
 }
 
-// sleepTicks returns the number of ticks after which the loop must wake up by itself. Heartbeats wake up an idle
-// follower. If one is missing, the follower wakes up at every tick, some ticks before it starts an election.
+// sleepTicks returns how many ticks the loop may sleep. An idle follower is normally woken by heartbeats. If
+// they stop, it switches to waking on every tick shortly before the election timeout.
 func (n *Node) sleepTicks() int {
 	st := n.status.Load()
 	switch {
 	case st.Leader == 0 || n.newVoters != nil || n.retryChangeIn > 0 || n.members.Load().next != nil:
 		return 1
-	case st.Leader == n.cfg.ID && n.log.lastApplied != n.applied: // the applied entries may ask for other members
+	case st.Leader == n.cfg.ID && n.log.lastApplied != n.applied: // the new entries may have changed the target membership
 		return 1
 	case st.Leader == n.cfg.ID:
 		return heartbeatTicks
@@ -98,8 +100,8 @@ func (n *Node) sleepTicks() int {
 	return max(2*heartbeatTicks+2-int(n.ticks.Load()-n.leaderHeardAt), 1)
 }
 
-// takeInputs passes to the Raft state what other goroutines have left for the loop, and reports whether there was
-// anything.
+// takeInputs feeds the messages, proposals and link events queued by other goroutines into the Raft state. It
+// reports whether the loop should check for more.
 func (n *Node) takeInputs() bool {
 	n.mu.Lock()
 	inbox := n.inbox
@@ -124,11 +126,11 @@ func (n *Node) takeInputs() bool {
 		if ofLeader(m) {
 			n.leaderHeardAt = n.ticks.Load()
 		}
-		_ = n.rn.Step(m) // the error only says that the message is outdated
+		_ = n.rn.Step(m) // an error only means that the message is stale
 	}
 	for _, id := range sent {
 		n.rn.ReportSnapshot(id, raft.SnapshotFinish)
-		n.log.offer(nil) // frees the memory; another follower that needs a snapshot asks for one
+		n.log.offer(nil) // free the snapshot; it is recreated if another follower needs it
 	}
 	for _, id := range broken {
 		n.rn.ReportUnreachable(id)
@@ -161,8 +163,9 @@ func (n *Node) takeInputs() bool {
 	return len(inbox)+len(batches)+len(broken)+len(sent) > 0
 }
 
-// announceTo tells a peer that it is connected again: the leader sends a heartbeat, any other node the response to
-// one. Either makes the leader send the entries that the follower lacks without waiting for the next heartbeat.
+// announceTo contacts a peer after a reconnect or a stall. A leader sends a heartbeat, and any other node
+// sends a heartbeat response. Either prompts the leader to send missing entries without waiting for the next
+// regular heartbeat.
 func (n *Node) announceTo(peer uint64) {
 	s := n.rn.BasicStatus()
 	typ, term := pb.MsgHeartbeatResp, s.GetTerm()
@@ -172,8 +175,8 @@ func (n *Node) announceTo(peer uint64) {
 	n.transmit(&pb.Message{Type: &typ, To: &peer, From: &n.cfg.ID, Term: &term})
 }
 
-// handleReady does what the Raft state asks for: it sends messages to peers, passes entries to the appender, and
-// applies committed ones.
+// handleReady processes one raft.Ready: it sends messages to peers, passes new entries to the appender, and
+// applies committed entries.
 func (n *Node) handleReady() {
 	rd := n.rn.Ready()
 	n.updateStatus()
@@ -205,7 +208,7 @@ func (n *Node) handleReady() {
 	if apply != nil {
 		n.apply(apply)
 	}
-	n.flushLinks() // the new commit index; clients of this server got their replies first
+	n.flushLinks() // send the new commit index last, after local clients have their replies
 }
 
 // transmit sends a message to a peer or to this node itself.
@@ -220,10 +223,10 @@ func (n *Node) transmit(m *pb.Message) {
 	if l := n.link(m.GetTo()); l != nil && l.sendRaft(m) == nil {
 		return
 	}
-	switch m.GetType() { // only the loop sends these
-	case pb.MsgSnap: // Raft repeats any other message that is lost, but it waits for the outcome of a snapshot for ever
+	switch m.GetType() { // only the Raft loop sends these types, so using n.rn is safe
+	case pb.MsgSnap: // Raft resends other lost messages, but would wait forever for a snapshot's outcome
 		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
-	case pb.MsgApp: // a follower's last acknowledgement may come after its link has broken, and pass for a sign of life
+	case pb.MsgApp: // an acknowledgement that arrives after the link broke can make the follower look alive
 		n.rn.ReportUnreachable(m.GetTo())
 	}
 }
@@ -256,7 +259,7 @@ func (n *Node) apply(m *pb.Message) {
 		}
 	}
 	for _, r := range m.Responses {
-		_ = n.rn.Step(r) // before the log is trimmed, since the library may still read these entries
+		_ = n.rn.Step(r) // must precede trim, because the library may still read these entries
 	}
 	n.log.trim(n.applied, size)
 	n.sinceSnap += size
@@ -295,8 +298,8 @@ func (n *Node) restore(m *pb.Message) bool {
 	return true
 }
 
-// appender writes to disk what the loop has queued, with one fsync for all that is waiting, and then sends the
-// responses that depend on it. It ends with the context.
+// appender persists the entries queued by the Raft loop, using one fsync per batch (group commit), and then
+// sends the responses that depend on them. It runs until n.ctx is done.
 func (n *Node) appender() {
 	for {
 		select {
@@ -330,9 +333,9 @@ func (n *Node) appender() {
 	}
 }
 
-// repeatsAck reports whether a response repeats the last one within the same tick and on the same connection. The
-// library makes a follower acknowledge its log again at each new commit index. A leader that misses an
-// acknowledgement gets it after the next heartbeat or connection.
+// isDuplicateAck reports whether r repeats the previous acknowledgement within the same tick and on the same
+// connection. The library makes a follower acknowledge its log again for every new commit index. Skipping
+// duplicates is safe, because a lost acknowledgement is sent again after the next heartbeat or reconnect.
 func (n *Node) repeatsAck(r *pb.Message) bool {
 	if r.GetType() != pb.MsgAppResp || r.GetReject() || r.GetTo() == n.cfg.ID {
 		return false

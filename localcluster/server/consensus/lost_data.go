@@ -13,19 +13,20 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// A member that has lost its data returns as another one. Its peers refuse it, since they know its old data. It
-// starts again as one that joins, without any state. The leader sees that in the handshake and removes the member,
-// which needs a quorum without it, and then moves the members towards the machine's target as always. So the server
-// votes again only as the member of a later entry, and no vote or acknowledgement that it has forgotten counts twice.
+// A member that has lost its data must rejoin as a new member. Its peers reject it because its data ID has
+// changed, so it restarts in join mode with no state. The leader detects this in the handshake and removes
+// the member, which requires a quorum of the other servers. Normal reconciliation towards the machine's
+// target then adds the server back. It votes again only after that, so the votes and acknowledgements that it
+// has forgotten cannot be counted twice.
 
 const continueWithThisData hints.Hint = "to go on with the data of this server, and without any write that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
 
-// The reasons why the peers refuse a member that they know with other data.
+// Errors for a member that its peers reject because its data directory is not the one they remember.
 var (
-	// ErrLostData stops a node that has no data. It can start again with Config.Join after [Discard], and the ensemble
-	// takes it back.
+	// ErrLostData stops a node whose data directory is now empty. After [Discard], it can restart with
+	// Config.Join and the ensemble readmits it.
 	ErrLostData = errors.New("it is known with another log")
-	// ErrOtherData stops a node that has entries or votes.
+	// ErrOtherData stops a node whose unrecognized data directory contains entries or votes.
 	ErrOtherData = errors.New("it is known with another log than the one that it has")
 )
 
@@ -41,19 +42,20 @@ func (e *lostDataError) Error() string {
 
 func (e *lostDataError) Unwrap() error { return e.reason }
 
-// HasMet reports whether the node with the data directory dir knows the data of a server.
+// HasMet reports whether the node whose data directory is dir has recorded an earlier contact with server id.
 func HasMet(dir string, id uint64) bool {
 	f, err := os.Open(knownPeersFile(dir))
 	if err != nil {
 		return false
 	}
 	defer f.Close()
-	known, _ := readKnownPeers(f) // what was read before an error holds
+	known, _ := readKnownPeers(f) // lines read before an error are still valid
 	return known[id].number != 0
 }
 
-// handleLostDataVerdict stops the node that a peer knows with other data, unless the node waits to be taken
-// back, or the peer is no judge: it lags, or has lost its own data.
+// handleLostDataVerdict handles a peer's report that this node's data ID has changed. It stops the node,
+// unless the node is already waiting to rejoin or the report is unreliable because the peer has an older
+// membership or has lost its own data.
 func (n *Node) handleLostDataVerdict(peer uint64, answer peerAnswer) error {
 	err := &lostDataError{n.cfg.ID, ErrOtherData}
 	if n.isUnused() || n.lastAtStart == 0 {
@@ -71,7 +73,8 @@ func (n *Node) handleLostDataVerdict(peer uint64, answer peerAnswer) error {
 
 func returningFile(dir string) string { return filepath.Join(dir, "returning") }
 
-// markReturning stores that the ensemble has run before this node had any state. [Discard] keeps the file.
+// markReturning records on disk that this node is rejoining an existing ensemble after losing its data. The
+// marker file survives [Discard].
 func (n *Node) markReturning() {
 	if n.returning.Swap(true) {
 		return
@@ -81,8 +84,9 @@ func (n *Node) markReturning() {
 	}
 }
 
-// refusesToFound reports whether m asks a node that waits for its data to elect a server that has none either. The
-// two would be a second ensemble. Any other server that joins may help to found one.
+// rejectsBootstrapVote reports whether m is a vote request that must be ignored because this node has lost
+// its data and the candidate has none either. Together they would bootstrap a second, empty ensemble. A
+// joining node that has never lost data may take part in a bootstrap.
 func (n *Node) refusesToFound(m *pb.Message) bool {
 	asksForVote := m.GetType() == pb.MsgPreVote || m.GetType() == pb.MsgVote
 	if !asksForVote || m.GetIndex() > 1 || !n.returning.Load() || n.members.Load().version != 0 {
@@ -94,8 +98,8 @@ func (n *Node) refusesToFound(m *pb.Message) bool {
 	return true
 }
 
-// markEmptied records that a member waits without any state. One with entries is never taken back, since they may
-// be those of another ensemble.
+// markEmptied records that a member has lost its data and is waiting to rejoin with no state. A member with
+// log entries is never readmitted, because the entries may belong to another ensemble.
 func (n *Node) markEmptied(l *link, m *member) {
 	if l.emptiedSince.Swap(m.since) == m.since {
 		return
@@ -119,7 +123,8 @@ func (n *Node) isEmptied(m member) bool {
 	return l != nil && l.emptiedSince.Load() == m.since
 }
 
-// removeEmptied proposes to remove a member that waits without data, and reports whether there is one.
+// removeEmptied proposes removing a member that is waiting to rejoin without data, and reports whether such a
+// removal is pending.
 func (n *Node) removeEmptied(m *membership) bool {
 	i := slices.IndexFunc(m.now, n.isEmptied)
 	if i < 0 || len(n.cfg.Machine.Target()) == 0 { // without a target nothing would add it again

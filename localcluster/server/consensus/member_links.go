@@ -33,7 +33,7 @@ func (n *Node) updateLinks() {
 	n.links.Store(&links)
 	for in := range n.inbounds {
 		if member := m.member(in.id); links[in.id] == nil || (member != nil && in.nonMember) {
-			_ = in.nc.Close() // it connects again and gets a verdict
+			_ = in.nc.Close() // force a new handshake against the new membership
 		}
 	}
 }
@@ -54,29 +54,30 @@ func (n *Node) addrs(p Peer) []string {
 func (n *Node) startLink(id uint64, addrs []string) *link {
 	l := newLink(n, id, addrs)
 	l.fault = n.fault(id)
-	n.wg.Go(l.run) // ends with the link's context
+	n.wg.Go(l.run) // runs until l.ctx is done
 	return l
 }
 
-// setPeer updates the addresses of the peer and whether it is a member. A peer that becomes a member has to repeat
-// the handshake.
+// setPeer updates the peer's addresses and nonMemberVersion. A peer that becomes a member must repeat the
+// handshake.
 func (l *link) setPeer(addrs []string, guest uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.nonMember != 0 && guest == 0 && l.conn != nil {
-		_ = l.conn.Close() // sendLoop notices
+		_ = l.conn.Close() // makes sendLoop return
 	}
 	l.addrs, l.nonMember = addrs, guest
 }
 
-// isNonMember reports whether the peer is no member, but knows a later membership than version.
+// isNonMember reports whether the peer is missing from this node's membership but has reported a membership
+// newer than version.
 func (l *link) isNonMember(version uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.nonMember > version
 }
 
-// identity returns how this node introduces itself.
+// identity returns this node's handshake identity.
 func (n *Node) identity() identity {
 	m := n.members.Load()
 	me := identity{id: n.cfg.ID, number: n.disk.number, version: m.version}
@@ -86,9 +87,9 @@ func (n *Node) identity() identity {
 	return me
 }
 
-// admit answers a peer that has connected, and reports whether to read its frames. A peer that is unknown here but
-// knows a later membership is admitted: this node may lack the entry that added it, and the peer may be the one to
-// send it.
+// admit completes the handshake of an incoming connection and reports whether to read its frames. An unknown
+// peer is admitted if it has a newer membership: this node may be missing the entry that added the peer, and
+// may need to receive that entry from it.
 func (n *Node) admit(in *inbound) (bool, error) {
 	m := n.members.Load()
 	p := m.member(in.id)
@@ -143,7 +144,7 @@ func (n *Node) linkNonMember(in *inbound) {
 	n.links.Store(&links)
 }
 
-// noteRemoved notes that a peer knows a later membership without this node.
+// recordRemoval records that a peer has reported a membership version that excludes this node.
 func (n *Node) noteRemoved(version uint64) {
 	for {
 		old := n.removedIn.Load()
@@ -154,23 +155,26 @@ func (n *Node) noteRemoved(version uint64) {
 	wake(n.wakeLoop)
 }
 
-// isUnused reports whether this node has only the state with which first members start, and has given no vote.
+// isUnused reports whether this node still has only the bootstrap state of an initial member and has never
+// voted.
 func (n *Node) isUnused() bool {
 	st := n.status.Load()
 	return n.members.Load().version == 1 && n.lastAtStart <= 1 && st.Leader == 0 && st.Term <= 1
 }
 
-// isRemoved reports whether this node is no longer a member, according to its log or to a peer. It then has no
-// leader and starts no election. A removed server receives the log until it is stopped. If it restarts before the
-// leader notices, its own log says that it must wait to be added.
+// isRemoved reports whether this node is no longer a member, according to its own log or to a peer. It then
+// has no leader and starts no election. A removed server normally keeps receiving the log until it is
+// stopped. If it restarts before the leader notices, it learns from its own log that it must wait to be
+// added.
 func (n *Node) isRemoved() bool { return n.leftBeforeStart || n.toldRemoved() }
 
-// toldRemoved reports whether a peer knows that this node was removed while its own log does not say so.
+// removalReported reports whether a peer has reported a removal that this node has not applied.
 func (n *Node) toldRemoved() bool { return n.removedIn.Load() > n.members.Load().version }
 
-// tick advances the Raft state by one tick, unless a peer has reported that this node was removed: it would ask
-// for votes in vain. A node that has not applied the removal may still need this node's vote, which it does not
-// give while it has a leader. So it forgets a leader that is silent.
+// tick advances the Raft clock, unless a peer has reported that this node was removed, in which case
+// campaigning would be futile. Peers that have not applied the removal may still need this node's vote, but
+// Raft grants no vote while it believes in a leader. A removed node therefore forgets an unreachable leader
+// explicitly.
 func (n *Node) tick() {
 	switch {
 	case !n.toldRemoved():

@@ -12,10 +12,10 @@ import (
 // member is a peer with its state in the replicated membership.
 type member struct {
 	Peer
-	since uint64 // index of the entry that added it; 1 for the first members
+	since uint64 // index of the entry that added it; 1 for initial members
 
-	// left says that the server was removed and still runs. It receives the log like an observer, so Observer is
-	// set too, and it keeps its clients.
+	// left is set for a server that was removed but is still running. It keeps its clients and receives the
+	// log like an observer, so Observer is also set.
 	left bool
 }
 
@@ -23,13 +23,13 @@ type member struct {
 type membership struct {
 	version uint64   // index of that entry; 0 on a node that has received none
 	now     []member // ordered by id
-	next    []member // the future members during a joint consensus, which needs a quorum of both; otherwise nil
+	next    []member // the incoming members during joint consensus, which needs a quorum of both lists; otherwise nil
 }
 
 // maxMembers limits the size of an ensemble.
 const maxMembers = 1 << 10
 
-// all returns the present and the future members, each once.
+// all returns the union of the current and incoming members.
 func (m *membership) all() []member {
 	all := slices.Clone(m.next)
 	for _, p := range m.now {
@@ -59,7 +59,7 @@ func (m *membership) member(id uint64) *member {
 // noMember is the role of a node that is not in the membership.
 const noMember = "none"
 
-// role returns the role of a server; voter is what it is if it has a vote.
+// role returns the role of server id. For a voting member, it returns voterRole.
 func (m *membership) role(id uint64, voter string) string {
 	switch p := m.member(id); {
 	case p == nil:
@@ -97,7 +97,8 @@ func sorted(ms []member) []member {
 	return ms
 }
 
-// setAddedIndex sets the entry that added each member: the same as in old, or index for a new one.
+// setAddedIndex sets addedIndex for each member of ms. Existing members keep their value from old, and new
+// members get index.
 func setAddedIndex(ms, old []member, index uint64) []member {
 	for i := range ms {
 		ms[i].since = index
@@ -108,7 +109,7 @@ func setAddedIndex(ms, old []member, index uint64) []member {
 	return ms
 }
 
-// Roles on disk.
+// On-disk encoding of member roles.
 const (
 	roleVoter    byte = 0
 	roleObserver byte = 1
@@ -140,7 +141,7 @@ func appendMembers(b []byte, ms []member) []byte {
 	return b
 }
 
-// membership reads what [membership.append] has written.
+// membership decodes the output of [membership.append].
 func (r *reader) membership() *membership {
 	return &membership{version: r.uint(), now: r.members(), next: r.members()}
 }
@@ -181,7 +182,8 @@ func splitState(data []byte) (*membership, []byte, error) {
 	return m, r.b, nil
 }
 
-// confState returns the membership for the Raft library. It must not be a joint one.
+// confState converts the membership to the Raft library's format. It must not be called during joint
+// consensus.
 func (m *membership) confState() *pb.ConfState {
 	conf := &pb.ConfState{}
 	for _, p := range m.now {
@@ -201,7 +203,7 @@ func (n *Node) Members() []Peer { return peers(n.members.Load().now) }
 // setMembers replaces the membership and adjusts the links.
 func (n *Node) setMembers(m *membership) {
 	me, was := m.member(n.cfg.ID), find(m.now, n.cfg.ID)
-	votes := was != nil && !was.Observer // a joint consensus keeps the vote until its last entry
+	votes := was != nil && !was.Observer // an outgoing voter keeps its vote until joint consensus completes
 	n.leftBeforeStart = me != nil && me.left && !votes && (n.leftBeforeStart || m.version <= n.lastAtStart)
 	n.members.Store(m)
 	n.updateLinks()
@@ -238,7 +240,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 		n.retryChangeIn = changeTicks
 	}
 	n.setMembers(m)
-	if m.next == nil { // before a removed node is told that it has no leader
+	if m.next == nil { // notify the machine before updateStatus tells a removed node that it has no leader
 		n.cfg.logf("members as of entry %d: %v", m.version, ids(m.now))
 		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, peers(m.now))
 	}
@@ -246,7 +248,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	return nil
 }
 
-// ids lists members for the log.
+// describeMembers formats members for a log message.
 func ids(ms []member) []string {
 	var s []string
 	for _, m := range ms {

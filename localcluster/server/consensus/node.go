@@ -18,10 +18,10 @@ import (
 // Node is one member of the ensemble.
 type Node struct {
 	cfg          Config
-	rn           *raft.RawNode // owned by the loop
+	rn           *raft.RawNode // owned by the Raft loop
 	log          *storage
 	disk         *disk
-	links        atomic.Pointer[map[uint64]*link] // by id of the peer; the map is replaced, never changed
+	links        atomic.Pointer[map[uint64]*link] // by peer ID; copy-on-write
 	status       atomic.Pointer[Status]
 	ctx          context.Context
 	cancel       context.CancelFunc
@@ -31,16 +31,16 @@ type Node struct {
 
 	mu            sync.Mutex
 	inbox         []*pb.Message
-	batches       [][]byte // proposals for the loop, each batch one entry
+	batches       [][]byte // queued proposals; each batch becomes one log entry
 	lastBatchSize int      // in bytes
-	broken        []uint64 // peers that have lost their link since the loop last looked
-	connected     []uint64 // peers that have got one since then
+	broken        []uint64 // peers whose link broke since the last takeInputs
+	connected     []uint64 // peers whose link connected since the last takeInputs
 	sent          []uint64 // peers to which a snapshot was sent
 	appends       []*pb.Message
-	transfer      uint64          // the server that is to become the leader, or 0
+	transfer      uint64          // target of a requested leadership transfer, or 0
 	statusChanged chan struct{}   // closed when the status changes
-	snapshot      *snapshotResult // left by the goroutine that made it
-	marks         []mark          // of new snapshots, for the appender
+	snapshot      *snapshotResult // result posted by a snapshot goroutine
+	marks         []mark          // new snapshots for the appender to record
 
 	ticks           atomic.Int64                    // since the start
 	faults          atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
@@ -50,30 +50,30 @@ type Node struct {
 	knownPeers      *knownPeers
 	futureVoters    futureVoters
 	refusals        socket.Refusals
-	removedIn       atomic.Uint64 // version of a membership without this node, as a peer has reported
-	returning       atomic.Bool   // a peer has known this node with data that it has lost
-	refusedFounder  atomic.Bool   // it is in the log that the node has refused to found an ensemble
-	lastAtStart     uint64        // index of the last entry in the log at the start
+	removedIn       atomic.Uint64 // membership version that excludes this node, as reported by a peer
+	returning       atomic.Bool   // this node is rejoining after losing its data
+	refusedFounder  atomic.Bool   // rejectsBootstrapVote has already logged its message
+	lastAtStart     uint64        // index of the last log entry at startup
 	leftBeforeStart bool          // this node was removed before it was started; owned by the loop
 
 	failed  chan struct{}
 	failErr error
 	once    sync.Once
 
-	acked ack // the last one sent; owned by the appender
+	acked ack // last acknowledgement sent; owned by the appender
 
-	started          time.Time // start of the early elections. The loop owns this field and all below
+	started          time.Time // start of the early election period; the Raft loop owns this and all following fields
 	campaigns        int       // counts intervals towards the next early election; negative while it waits for votes
 	campaignTerm     uint64    // term at the last early election
 	voteWait         int       // intervals to wait for votes
-	snapshotUnderWay bool      // one is being written or read
-	snapshotWanted   bool      // a follower needs one
+	snapshotUnderWay bool      // a snapshot is being written or read
+	snapshotWanted   bool      // a follower needs a snapshot
 	applied          uint64
 	appTerm          uint64
 	sinceSnap        int64                // bytes logged since the last snapshot
 	countSnap        uint64               // proposals since then
-	hadLeader        bool                 // a leader was known, and its process has not ended
-	leaderDied       bool                 // the process of the last leader has ended
+	hadLeader        bool                 // a leader has been known, and its process has not exited
+	leaderDied       bool                 // the last leader's process has exited
 	leaderLostAt     int64                // tick, or -1 while there is a leader
 	leaderHeardAt    int64                // tick of the last message from a leader
 	snapSize         int64                // bytes of the last snapshot made here
@@ -104,7 +104,7 @@ func Start(cfg Config) (n *Node, err error) {
 		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
 	}
 	if _, err := os.Stat(returningFile(cfg.Dir)); err == nil {
-		cfg.Join = true // also after a crash that follows Discard
+		cfg.Join = true // covers a crash between Discard and rejoining
 		n.returning.Store(true)
 	}
 	d, st, err := openDisk(&cfg)
@@ -142,7 +142,7 @@ func Start(cfg Config) (n *Node, err error) {
 		cfg.Machine.Members(Entry{Index: n.applied, Term: n.appTerm}, n.Members())
 	}
 	if cfg.Listener != nil {
-		n.wg.Go(n.accept) // ends with the listener
+		n.wg.Go(n.accept) // runs until the listener is closed
 	}
 	n.wg.Go(func() {
 		n.awaitFutureVoters()
@@ -153,15 +153,15 @@ func Start(cfg Config) (n *Node, err error) {
 	return n, nil
 }
 
-// Propose asks the leader to append payload to the log. It never waits for disk or network, and does not keep
-// payload. If payload is appended, every machine gets it with Apply; if it may be lost, [Machine.Changed] is
-// called.
+// Propose asks the leader to append payload to the log. It does not block on disk or network I/O and does not
+// retain payload. If the proposal commits, every machine receives it through Apply. If it may have been lost,
+// [Machine.Changed] is called.
 func (n *Node) Propose(payload []byte) error {
 	defer n.Flush()
 	return n.Enqueue(payload)
 }
 
-// Enqueue is Propose without sending: the next Flush or tick sends all that is queued.
+// Enqueue is like Propose, but leaves the proposal queued until the next Flush or tick.
 func (n *Node) Enqueue(payload []byte) error {
 	st := n.status.Load()
 	switch {
@@ -182,7 +182,7 @@ func (n *Node) Enqueue(payload []byte) error {
 	return l.propose(st.Term, payload)
 }
 
-// Flush sends what Enqueue has queued.
+// Flush sends the proposals queued by Enqueue.
 func (n *Node) Flush() {
 	if lead := n.status.Load().Leader; lead == n.cfg.ID {
 		wake(n.wakeLoop)
@@ -232,7 +232,7 @@ func (n *Node) Status() Status {
 	return st
 }
 
-// Failed is closed when the node has stopped because of an error, which Err returns.
+// Failed returns a channel that is closed when the node stops because of an error. Err returns that error.
 func (n *Node) Failed() <-chan struct{} { return n.failed }
 
 // Err returns the error that has stopped the node, or nil.
@@ -248,7 +248,7 @@ func (n *Node) Err() error {
 // fail stops the node because of an error.
 func (n *Node) fail(err error) {
 	n.once.Do(func() {
-		if errors.Is(err, ErrLostData) || errors.Is(err, ErrNotFirst) { // the server may go on, and join
+		if errors.Is(err, ErrLostData) || errors.Is(err, ErrNotFirst) { // recoverable: the server may restart the node in join mode
 			n.cfg.logf("%v", err)
 		} else {
 			n.cfg.logf("stopping: %v", err)
@@ -259,11 +259,11 @@ func (n *Node) fail(err error) {
 	})
 }
 
-// Stop ends the node and waits for all its goroutines.
+// Stop shuts the node down and waits for all its goroutines.
 func (n *Node) Stop() error {
 	n.cancel()
 	if n.cfg.Listener != nil {
-		_ = n.cfg.Listener.Close() // accept ends
+		_ = n.cfg.Listener.Close() // stops the accept loop
 	}
 	n.wg.Wait()
 	return n.disk.close()

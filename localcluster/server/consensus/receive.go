@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
-// accept takes connections of peers. It ends with the listener.
+// accept accepts peer connections until the listener is closed.
 func (n *Node) accept() {
 	for {
 		nc, err := n.cfg.Listener.Accept()
@@ -32,7 +32,7 @@ func (n *Node) accept() {
 			t.Stop()
 			continue
 		}
-		n.wg.Go(func() { n.receive(nc) }) // ends with the connection or the context
+		n.wg.Go(func() { n.receive(nc) }) // runs until the connection closes or the node stops
 	}
 }
 
@@ -117,8 +117,8 @@ func (n *Node) frame(from uint64, frame []byte) error {
 		n.mu.Unlock()
 		wake(n.wakeLoop)
 	case frameProposal:
-		// The sender took this node for the leader of that term. If it is not, the sender learns of the right one
-		// and knows that its proposals may be lost.
+		// Drop the proposal unless this node is the leader in the proposal's term. The sender will learn of
+		// the leader change and treat its proposals as possibly lost.
 		if len(body) < termLen {
 			return errors.New("a proposal without a term")
 		}
@@ -134,7 +134,7 @@ func (n *Node) frame(from uint64, frame []byte) error {
 	return nil
 }
 
-// ofLeader reports whether only a leader sends such a message.
+// isLeaderMessage reports whether m has a type that only a leader sends.
 func ofLeader(m *pb.Message) bool {
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
@@ -170,7 +170,7 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 // closeOn closes nc when done is closed. The returned function cancels that and waits for the goroutine.
 func closeOn(done <-chan struct{}, nc net.Conn) (stop func()) {
 	end, ended := make(chan struct{}), make(chan struct{})
-	go func() { // ends with done or stop
+	go func() { // exits when done is closed or stop is called
 		defer close(ended)
 		select {
 		case <-done:

@@ -10,20 +10,21 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A record of the log is a list of items, each after a byte for its type. Integers are little-endian.
+// A write-ahead log record is a sequence of items, each prefixed with one of these type bytes. Integers are
+// little-endian.
 const (
 	itemHard  = 1 // term, vote, commit
 	itemEntry = 2 // index, term, type (1 byte), length of the data (4 bytes), data
-	itemMark  = 3 // index, term, whether earlier entries are void (1 byte), length of the voters (4 bytes), voters, members
-	itemData  = 4 // identity of this data directory
+	itemMark  = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
+	itemData  = 4 // the data directory's random ID
 )
 
-// mark is the record of a snapshot that is on disk.
+// snapshotMark is the log item that records the existence of a snapshot file.
 type mark struct {
 	index, term uint64
 	conf        *pb.ConfState
 	members     *membership
-	replaces    bool // the snapshot came from the leader, and the log before it is void
+	replaces    bool // the snapshot came from the leader and invalidates the preceding log
 }
 
 func (m mark) meta() *pb.SnapshotMetadata {
@@ -62,15 +63,15 @@ func appendUints(b []byte, all ...uint64) []byte {
 	return b
 }
 
-// replayedLog is the state that the records of a log add up to.
+// replayedLog is the state reconstructed by replaying the write-ahead log.
 type replayedLog struct {
-	number  uint64 // identity of the data directory
+	number  uint64 // the data directory's random ID
 	hard    *pb.HardState
 	marks   []mark
-	entries []*pb.Entry // the entries after the last mark but one
+	entries []*pb.Entry // the entries after the second newest snapshot
 }
 
-// read adds one record. It copies what it keeps.
+// read replays one record. It does not retain data.
 func (p *replayedLog) read(data []byte) error {
 	r := reader{b: data}
 	for len(r.b) > 0 && !r.short {
@@ -129,7 +130,8 @@ func (p *replayedLog) add(e *pb.Entry) error {
 	return nil
 }
 
-// mark adds a snapshot. The entries after the previous snapshot stay, in case the new one is damaged.
+// addMark records a snapshot. Entries after the previous snapshot are kept, in case the new snapshot is
+// damaged.
 func (p *replayedLog) mark(m mark) {
 	for _, old := range p.marks {
 		if old.index == m.index {
@@ -187,7 +189,8 @@ func (p *replayedLog) storage(m mark) (*storage, error) {
 	return st, err
 }
 
-// reader reads integers and bytes from the start of b. At the end of b it sets short and returns zeros.
+// reader decodes integers and byte strings from b. If it runs out of input, it sets truncated and returns
+// zero values.
 type reader struct {
 	b     []byte
 	short bool
@@ -217,7 +220,7 @@ func (r *reader) uint() uint64 {
 	return 0
 }
 
-// bytes returns a copy.
+// bytes returns a copy of the next length-prefixed byte string.
 func (r *reader) bytes() []byte {
 	b := r.readBytes(4)
 	if b == nil {

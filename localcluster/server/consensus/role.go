@@ -7,20 +7,20 @@ import (
 	"go.etcd.io/raft/v3"
 )
 
-// Early elections: at the start, and after the leader's process has ended, a node does not wait for the election
-// timeout.
+// Parameters for early elections, which skip the election timeout at startup and after the leader's process
+// has exited.
 const (
 	earlyElectionTime     = 2 * time.Second
 	earlyElectionInterval = 5 * time.Millisecond
-	// voteRounds is the number of intervals in which a candidate first waits for votes.
+	// voteRounds is the initial number of intervals for which a candidate waits for votes.
 	voteRounds = 8
 )
 
-// campaignEarly starts an election as soon as a quorum is connected. The server with the lowest id starts first. A
-// pre-vote is lost while the peer cannot answer yet, so the node asks again. A vote counts when it is on disk, and
-// a new term makes it void; so after a new term has begun, the node waits for its votes, and longer with each
-// further term. Pre-votes keep a server with an old log, or one that has only lost its own connection to the
-// leader, from disturbing the others.
+// campaignEarly starts an election as soon as a quorum is connected. Servers are staggered so that the lowest
+// ID goes first. A pre-vote is lost if the peer cannot answer yet, so the node keeps retrying. Real votes
+// must reach the disk, and starting another term would invalidate them, so the node backs off exponentially
+// with each new term. Pre-votes prevent disruption by a server that has a stale log or has lost only its own
+// connection to the leader.
 func (n *Node) campaignEarly() {
 	if n.hadLeader || time.Since(n.started) > earlyElectionTime {
 		return
@@ -59,8 +59,8 @@ func (n *Node) campaignEarly() {
 	}
 }
 
-// forgetDeadLeader makes the node forget its leader when the leader's process has ended, and reports whether it did. The
-// other nodes notice it in the same way, and a node without a leader votes at once.
+// forgetDeadLeader forgets the leader if its process has exited, and reports whether it did so. The other
+// nodes detect the exit in the same way, and a node without a leader grants votes immediately.
 func (n *Node) forgetDeadLeader() bool {
 	s := n.rn.BasicStatus()
 	l := n.link(s.Lead)
@@ -134,9 +134,9 @@ func (n *Node) hearsQuorum() bool {
 	return heard > voters/2
 }
 
-// leaderReachable reports whether the leader is connected and sends messages. The Raft library forgets a silent
-// leader on voters only. A leader that has restarted is silent at first, because it does not know that it was the
-// leader.
+// leaderReachable reports whether the leader is connected and has recently acted as leader. The Raft library
+// times out a silent leader only on voters. A connection alone is not enough, because a restarted server does
+// not know that it was the leader.
 func (n *Node) leaderReachable(leader uint64) bool {
 	if leader == n.cfg.ID {
 		return true

@@ -8,25 +8,27 @@ import (
 	"time"
 )
 
-// A node that is its ensemble's only member may be configured with voters that a reconfiguration is yet to add. If
-// those have met each other before they met this node, they are a second ensemble. So the node asks them before it
-// elects itself, and stops as soon as one of them shows a state of its own. Having the first members is no such state
-// yet: a server that has not voted discards them when it hears that it is no member, and waits to be added.
+// This file prevents split brain when a single-member ensemble is about to grow. The node's configuration may
+// list future voters, which a reconfig has yet to add. If those servers connect to each other before they
+// reach this node, they form a second ensemble. The node therefore probes them before electing itself, and
+// stops if any of them has state of its own. The bootstrap member list alone does not count: a server that
+// has never voted discards that list when it is rejected as a non-member, and waits to be added.
 
-// ErrSecondEnsemble stops a single member whose configuration lists a voter that belongs to another ensemble.
+// ErrSecondEnsemble stops the only member of an ensemble if its configuration lists a voter that belongs to
+// another ensemble.
 var ErrSecondEnsemble = errors.New("the data is that of a single server, which would serve a tree of its own")
 
-// quietTries is how often the node asks a server before it logs that it waits.
+// attemptsBeforeLog is the number of probes after which the node logs that it is waiting for a server.
 const quietTries = 60
 
-// futureVoters are the voters in the configuration of a single member, by id.
+// futureVoters holds the configured voters that are not yet members of a single-member ensemble, by ID.
 type futureVoters map[uint64]*futureVoter
 
 type futureVoter struct {
 	addr string
 
 	mu       sync.Mutex
-	rejected uint64 // identity of the data with which it has heard that it is no member, or 0
+	rejected uint64 // the server's data ID when it was last rejected as a non-member, or 0
 }
 
 func futureVotersOf(cfg *Config, stored StoredMembers) futureVoters {
@@ -42,7 +44,8 @@ func futureVotersOf(cfg *Config, stored StoredMembers) futureVoters {
 	return all
 }
 
-// awaitFutureVoters returns when each of them waits to be added or cannot be reached, or when the node has stopped.
+// awaitFutureVoters blocks until every future voter is either unreachable or waiting to be added, or until
+// the node stops.
 func (n *Node) awaitFutureVoters() {
 	var wg sync.WaitGroup
 	for id, v := range n.futureVoters {
@@ -54,7 +57,7 @@ func (n *Node) awaitFutureVoters() {
 				select {
 				case <-n.ctx.Done():
 					return
-				case <-time.After(maxRedialPause): // it dials this node, and checkFutureVoter decides
+				case <-time.After(maxRedialPause): // meanwhile the server dials this node, which calls checkFutureVoter
 				}
 			}
 		})
@@ -62,8 +65,8 @@ func (n *Node) awaitFutureVoters() {
 	wg.Wait()
 }
 
-// mayHaveState reports whether a future voter has members. It stops the node if they are not the first members of an
-// ensemble with this node.
+// mayHaveState probes a future voter and reports whether it has a membership. It stops this node unless that
+// membership is a bootstrap list that includes this node.
 func (n *Node) mayHaveState(id uint64, addr string) bool {
 	nc, err := (&net.Dialer{Timeout: time.Second}).DialContext(n.ctx, "tcp", addr)
 	if err != nil {
@@ -76,13 +79,14 @@ func (n *Node) mayHaveState(id uint64, addr string) bool {
 		return false
 	}
 	if answer.version > 1 || answer.verdict != verdictPeer {
-		_ = n.failForSecondEnsemble(id) // the node ends with it
+		_ = n.failForSecondEnsemble(id) // reported through Node.Err
 	}
 	return true
 }
 
-// checkFutureVoter stops the node if a future voter that has dialled it has kept its state. m is the membership in
-// which it is missing.
+// checkFutureVoter stops the node if an incoming connection is from a future voter that belongs to another
+// ensemble: either its membership has changed since bootstrap, or it kept its data after an earlier
+// rejection. m is this node's membership.
 func (n *Node) checkFutureVoter(in *inbound, m *membership) error {
 	v := n.futureVoters[in.id]
 	if v == nil || m.version != 1 || in.version == 0 {

@@ -16,8 +16,9 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/dirfiles"
 )
 
-// The file of a snapshot holds a magic string, the CRC-32C of the rest, index, term, members and the machine's
-// state. Its name is the index in hexadecimal. It is valid only if the log has a mark for it.
+// A snapshot file contains a magic string, a CRC-32C of the remainder, the index, the term, the members and
+// the machine's state. It is named after the index, in hexadecimal. It is valid only if the log contains a
+// snapshotMark for it.
 const (
 	snapMagic  = "zooctlS1"
 	snapHead   = len(snapMagic) + 8 + 16
@@ -28,7 +29,8 @@ func (d *disk) snapFile(index uint64) string {
 	return filepath.Join(d.snapDir(), fmt.Sprintf("%016x%s", index, snapSuffix))
 }
 
-// saveSnapshot writes a snapshot to disk and returns its size in bytes. The log mentions it only after that.
+// saveSnapshot writes a snapshot file and returns its size in bytes. The mark must be appended to the log
+// only afterwards.
 func (d *disk) saveSnapshot(m mark, write func(io.Writer) error) (size int64, err error) {
 	err = atomicfile.ReplaceOwned(d.snapFile(m.index), func(f *os.File) error {
 		sum := crc32.New(castagnoli())
@@ -57,7 +59,7 @@ func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // t
 // loadSnapshot returns the members and the state in the snapshot of m.
 func (d *disk) loadSnapshot(m mark) ([]byte, error) {
 	name := d.snapFile(m.index)
-	b, err := os.ReadFile(name) // its size is that of a file of this program
+	b, err := os.ReadFile(name) // no size limit is needed, because this program wrote the file
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +98,7 @@ func (d *disk) restore(cfg *Config, marks []mark) (mark, error) {
 	return mark{}, fmt.Errorf("no snapshot can be used: %w", bad)
 }
 
-// dropSnapshots deletes the files of snapshots that are older than the marks.
+// dropSnapshots deletes the snapshot files that are older than the oldest retained mark.
 func (d *disk) dropSnapshots() error {
 	names, err := dirfiles.Match(d.snapDir(), "*"+snapSuffix)
 	if err != nil {

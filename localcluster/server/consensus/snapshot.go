@@ -12,7 +12,7 @@ import (
 type snapshotResult struct {
 	mark
 	data []byte
-	size int64 // bytes, of one that was written
+	size int64 // file size in bytes, if the snapshot was written
 	err  error
 }
 
@@ -38,8 +38,8 @@ func (n *Node) makeSnapshot() {
 	})
 }
 
-// readSnapshot reads a snapshot from disk for a follower, also in a goroutine. A server keeps a snapshot in memory
-// only while a follower needs it.
+// readSnapshot loads a snapshot for a follower in the background. Snapshots are kept in memory only while a
+// follower needs them.
 func (n *Node) readSnapshot(m mark) {
 	n.snapshotUnderWay, n.snapshotWanted = true, false
 	n.wg.Go(func() {
@@ -48,7 +48,7 @@ func (n *Node) readSnapshot(m mark) {
 	})
 }
 
-// leaveSnapshot passes a result to the loop.
+// postSnapshotResult hands a result to the Raft loop.
 func (n *Node) leaveSnapshot(m *snapshotResult) {
 	n.mu.Lock()
 	n.snapshot = m
@@ -56,7 +56,7 @@ func (n *Node) leaveSnapshot(m *snapshotResult) {
 	wake(n.wakeLoop)
 }
 
-// takeSnapshot handles the result in the loop.
+// handleSnapshotResult processes a finished snapshot read or write. It runs on the Raft loop.
 func (n *Node) takeSnapshot(m *snapshotResult) {
 	n.snapshotUnderWay = false
 	switch {

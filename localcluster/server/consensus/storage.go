@@ -16,13 +16,13 @@ const (
 	maxEntries  = 20_000
 )
 
-// storage is the part of the log in memory. A follower that needs older entries gets a snapshot.
+// storage is the in-memory tail of the log. A follower that needs older entries is sent a snapshot.
 type storage struct {
 	*raft.MemoryStorage
 	start   *pb.SnapshotMetadata // the snapshot before its first entry
 	conf    *pb.ConfState        // as of the last applied entry; owned by the loop
-	members *membership          // as of start
-	request func()               // asks for a snapshot; offer delivers it
+	members *membership          // as of the start snapshot
+	request func()               // requests a snapshot, which is delivered through offer
 	keep    int64
 
 	bytesSinceTrim int64  // bytes applied since the last trim; owned by the loop
@@ -32,7 +32,8 @@ type storage struct {
 	ready          *pb.Snapshot
 }
 
-// Snapshot returns a recent snapshot for a follower, or asks for one.
+// Snapshot returns a recent snapshot for a follower. If none is loaded, it requests one and tells Raft to
+// retry later.
 func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	first, err := s.FirstIndex()
 	if err != nil {
@@ -68,13 +69,14 @@ func (s *storage) trim(applied uint64, size int64) {
 	_ = s.Compact(applied - keepEntries) // never fails: the index is in range
 }
 
-// After restTicks without new entries, followers have all of the log, and restBytes of it are enough.
+// After restTicks without new entries, followers should have caught up, so the in-memory log is trimmed to
+// restBytes.
 const (
 	restTicks = 25
 	restBytes = 1 << 20
 )
 
-// trimAtRest drops most of the log when no entries are added. The loop calls it at every tick.
+// trimAtRest drops most of the in-memory log once the node is idle. The Raft loop calls it on every tick.
 func (s *storage) trimAtRest(applied uint64) {
 	if s.lastApplied != applied {
 		s.lastApplied, s.ticksAtRest = applied, 0
@@ -113,7 +115,7 @@ func (q raftLogger) Warningf(f string, v ...any) { q.logf("raft: "+f, v...) }
 func (q raftLogger) Error(v ...any)              { q.logf("raft: %s", fmt.Sprint(v...)) }
 func (q raftLogger) Errorf(f string, v ...any)   { q.logf("raft: "+f, v...) }
 
-// The library calls Fatal and Panic when its state is inconsistent, so the process must end.
+// The library calls Fatal and Panic when its state is inconsistent, so the process must not continue.
 func (q raftLogger) Fatal(v ...any)            { panic(fmt.Sprint(v...)) }
 func (q raftLogger) Fatalf(f string, v ...any) { panic(fmt.Sprintf(f, v...)) }
 func (q raftLogger) Panic(v ...any)            { panic(fmt.Sprint(v...)) }

@@ -8,13 +8,14 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// StoredMembers is what a data directory says of the members.
+// StoredMembers is the membership recorded in a data directory.
 type StoredMembers struct {
-	Peers   []Peer // as of the last entry of the log; none on a node that waits to be added
-	Changed bool   // they are not the first members any more
+	Peers   []Peer // as of the last log entry; empty on a node that is waiting to be added
+	Changed bool   // the membership has changed since bootstrap
 }
 
-// storedMembers looks beyond the snapshot, whose members are all that a node knows before it applies its log.
+// storedMembers returns the latest membership on disk. It searches the log, because st.members reflects only
+// the snapshot.
 func (st *storage) storedMembers() StoredMembers {
 	first, _ := st.FirstIndex() // a log in memory never fails
 	last, _ := st.LastIndex()

@@ -30,7 +30,7 @@ func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 // transferTicks limits the wait for a transfer. The leader gives up after electionTicks.
 const transferTicks = 3 * electionTicks
 
-// anyVoter stands for the reachable voter with the longest log.
+// anyVoter is a transfer target that selects the reachable voter with the longest log.
 const anyVoter = ^uint64(0)
 
 // HandOver transfers leadership to another voter, if this node is the leader. It returns when there is a new
@@ -40,7 +40,7 @@ func (n *Node) HandOver() {
 	defer cancel()
 	for n.Status().Followers > 0 && ctx.Err() == nil {
 		n.requestTransfer(anyVoter)
-		// The process of the chosen voter may have ended in the meantime.
+		// Use a short timeout and retry, because the chosen voter may have exited.
 		try, cancel := context.WithTimeout(ctx, n.cfg.Tick*handoverTicks)
 		_ = n.await(try, func(st Status) bool { return st.Leader != n.cfg.ID && st.Leader != 0 })
 		cancel()

@@ -1,6 +1,7 @@
-// Package keystore reads the key stores and trust stores of Apache ZooKeeper: PEM, PKCS12 and JKS.
+// Package keystore reads Apache ZooKeeper key stores and trust stores in PEM, PKCS12 and JKS format. It is a
+// compatibility wrapper around the internal package that zooctl's clients and servers share.
 //
-// It stays for programs that import it. zooctl's clients and servers share the code behind it.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package keystore
 
 import (
@@ -15,7 +16,7 @@ var ErrPassword = keystore.ErrPassword
 
 // Store is the content of a key store.
 type Store struct {
-	Name     string // of the file, for messages
+	Name     string // file name, for error messages
 	Type     string // PEM, JKS, PKCS12, or "" to detect it
 	Password string
 	Data     []byte

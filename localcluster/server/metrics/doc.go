@@ -1,10 +1,13 @@
-// Package metrics collects the metrics of a server and writes them for Prometheus.
+// Package metrics collects a server's metrics and writes them in Prometheus format.
 //
-// A [Summary] takes durations from any number of goroutines without a lock. A [Sample] is one named value. A
-// [Registry] writes the samples of one server in Prometheus's text format, with the names of Apache
-// ZooKeeper's own provider. There is no global state, so one process can run several servers.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// Two parts of the client library are not used: its summaries, which take a lock for each value and start a
-// goroutine that never ends, and its "# TYPE" lines, which only a global setting turns on. Release 1.35 is
-// pinned: later ones read system files when the program starts, which costs every command half a millisecond.
+// A [Summary] is a lock-free histogram of durations. A [Sample] is one named value. A [Registry] writes one
+// server's samples in the Prometheus text format, using the names of Apache ZooKeeper's metrics provider.
+// There is no global state, so one process can run several servers.
+//
+// Two features of the metrics library are not used: its summaries, which take a lock for each value and start
+// a goroutine that never exits, and its "# TYPE" lines, which can only be enabled globally. Version 1.35 is
+// pinned because later versions read system files at program startup, which adds half a millisecond to every
+// command.
 package metrics

@@ -13,7 +13,8 @@ import (
 // Kind is the type of a sample.
 type Kind uint8
 
-// The kinds of samples. Detailed is a summary with the higher quantiles too.
+// The kinds of samples. Basic is a summary that reports only the median. Detailed also reports the higher
+// quantiles.
 const (
 	Gauge Kind = iota
 	Counter
@@ -21,14 +22,14 @@ const (
 	Detailed
 )
 
-// Sample is one value or summary under its name in Apache ZooKeeper.
+// Sample is a metric value or summary, named as in Apache ZooKeeper.
 type Sample struct {
 	Name   string
-	Key    string // tells samples of the same name apart; such samples follow each other
+	Key    string // label that distinguishes samples with the same name, which must be adjacent
 	Kind   Kind
-	Value  float64 // of a gauge or counter
+	Value  float64 // set for a gauge or counter
 	Whole  bool    // the value is always an integer
-	Digest *Digest // of a summary
+	Digest *Digest // set for a summary
 }
 
 // Registry writes the samples of one server.
@@ -54,7 +55,7 @@ func (r *Registry) Write(w io.Writer) {
 	lib.WriteFDMetrics(w)
 }
 
-// writer writes samples. Samples of one name follow each other, after one line with their type.
+// writer formats samples, with one TYPE line before each run of samples that share a name.
 type writer struct {
 	io.Writer
 	last string // the name of the last sample

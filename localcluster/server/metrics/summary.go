@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// A duration belongs to the bucket of its highest bit and the subBits bits below it. So a quantile is wrong by
-// at most 1/16.
+// The histogram is log-linear: a duration's highest set bit and the subBits bits below it select the bucket.
+// Quantiles therefore have a relative error of at most 1/16.
 const (
 	subBits    = 4
 	numBuckets = (63 - subBits + 1) << subBits
 )
 
-// Summary counts durations since its start or the last Reset. The zero value is ready. All methods may be
-// called concurrently; a Digest may then lack the newest values.
+// Summary is a histogram of the durations observed since the last Reset. The zero value is ready to use. It
+// is safe for concurrent use, but a Digest may miss concurrent observations.
 type Summary struct {
 	sum, min, max atomic.Int64 // nanoseconds; min is 0 until there is a value, and at least 1 afterwards
 	buckets       [numBuckets]atomic.Int64

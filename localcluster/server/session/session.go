@@ -1,8 +1,10 @@
-// Package session is the leader's clock over sessions: it finds the sessions that have been silent for longer
-// than their timeout.
+// Package session tracks session deadlines on the leader. A [Clock] finds the sessions that have been
+// inactive for longer than their timeout.
 //
-// It is only a table. Callers pass the time, so that tests need not wait. It starts no goroutine, takes no
-// lock and closes no session.
+// This package is an implementation detail of zooctl and is not meant for other programs.
+//
+// A Clock is a passive data structure: it starts no goroutines, takes no locks and closes no sessions.
+// Callers pass in the current time, so tests do not have to wait.
 package session
 
 import (
@@ -10,11 +12,10 @@ import (
 	"time"
 )
 
-// Clock holds a deadline for each session. The zero value is not ready; use
-// [NewClock].
+// Clock holds a deadline for each session. Create one with [NewClock].
 //
-// Touch only changes the deadline of a session. Its place in the heap is corrected when the old deadline has come.
-// So a touch costs one look-up, and there are many touches for each deadline.
+// Touches are far more frequent than expiries, so the heap is updated lazily. Touch only changes a session's
+// deadline, at the cost of one map lookup. The heap position is corrected when the old deadline is reached.
 type Clock struct {
 	byID map[int64]*entry
 	due  queue
@@ -25,13 +26,13 @@ type entry struct {
 	timeout  time.Duration
 	deadline time.Time // when it expires
 	queued   time.Time // sort key in the heap, never later than deadline
-	place    int       // in the heap; -1 once reported
+	place    int       // -1 after Expired has returned the session
 }
 
 // NewClock returns a clock without sessions.
 func NewClock() *Clock { return &Clock{byID: make(map[int64]*entry)} }
 
-// Add adds a session, or restarts the timeout of a known one.
+// Add adds a session, or restarts its timeout if it already exists.
 func (c *Clock) Add(id int64, timeout time.Duration, now time.Time) {
 	c.Remove(id)
 	e := &entry{id: id, timeout: timeout, deadline: now.Add(timeout)}
@@ -40,7 +41,8 @@ func (c *Clock) Add(id int64, timeout time.Duration, now time.Time) {
 	heap.Push(&c.due, e)
 }
 
-// Touch restarts the timeout of a session, also of one that Expired has returned. It ignores an unknown session.
+// Touch restarts a session's timeout, even if Expired has already returned the session. It ignores unknown
+// sessions.
 func (c *Clock) Touch(id int64, now time.Time) {
 	e := c.byID[id]
 	if e == nil {

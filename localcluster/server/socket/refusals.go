@@ -15,9 +15,9 @@ const RefusalEvery = time.Minute
 // maxReasons limits the number of remembered reasons, and of log lines in RefusalEvery.
 const maxReasons = 100
 
-// Refusals logs the reasons of refused connections.
+// Refusals is a rate-limited logger for rejected connections.
 type Refusals struct {
-	// OnMessage, if set, gets the lines of the log, from any goroutine.
+	// OnMessage, if set, receives log messages. It may be called from any goroutine.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Logf func(format string, args ...any)

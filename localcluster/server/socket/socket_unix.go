@@ -10,8 +10,8 @@ import (
 	"syscall"
 )
 
-// TryWriter returns a function that writes to nc what the socket takes without
-// blocking, or nil if nc is not a socket.
+// TryWriter returns a function that writes as many bytes as nc accepts without blocking. It returns nil if nc
+// is not a socket.
 func TryWriter(nc net.Conn) func([]byte) (int, error) {
 	rc := rawConn(nc)
 	if rc == nil {
@@ -32,7 +32,8 @@ func TryWriter(nc net.Conn) func([]byte) (int, error) {
 	}
 }
 
-// Reader returns a reader of nc that costs less than nc itself, if nc is a socket. Only one goroutine may use it.
+// Reader returns a reader for nc that has less overhead than nc.Read, or nc itself if it is not a socket. The
+// reader is not safe for concurrent use.
 func Reader(nc net.Conn) io.Reader {
 	rc := rawConn(nc)
 	if rc == nil {
@@ -45,10 +46,10 @@ func Reader(nc net.Conn) io.Reader {
 
 type reader struct {
 	rc  syscall.RawConn
-	try func(fd uintptr) bool // the method once, as a value that is allocated a single time
+	try func(fd uintptr) bool // r.tryRead, cached to avoid an allocation on each Read
 
 	buf []byte // the buffer of the current Read
-	n   int    // bytes that once has read into buf
+	n   int    // number of bytes that tryRead stored in buf
 	err error
 }
 
@@ -67,13 +68,13 @@ func (r *reader) Read(b []byte) (int, error) {
 	case r.n == 0:
 		return 0, io.EOF
 	case r.n == len(b):
-		runtime.Gosched() // there is more to read; other connections go first
+		runtime.Gosched() // more data is likely waiting; let other connections run first
 	}
 	return r.n, nil
 }
 
-// once reads what is available. If nothing is, it returns false, and the runtime calls it again when the
-// socket is readable.
+// tryRead performs one non-blocking read. If no data is available it returns false, and the runtime calls it
+// again when the socket becomes readable.
 func (r *reader) once(fd uintptr) bool {
 	for {
 		r.n, r.err = read(fd, r.buf)

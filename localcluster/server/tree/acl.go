@@ -11,7 +11,7 @@ import (
 // servers apply the same rules.
 type Rules uint8
 
-// The rules.
+// Flags for [Rules].
 const (
 	RuleSkipACL   Rules = 1 << iota // skipACL: no ACL is checked
 	RuleNoTypes                     // extendedTypesEnabled=false: no TTL znodes
@@ -20,25 +20,26 @@ const (
 	RuleX509                        // the scheme x509 is valid
 )
 
-// acls stores each different ACL once, as long as a znode uses it. Most znodes share one of a few.
+// aclTable interns ACLs with reference counting, because most znodes share a handful of ACLs.
 type acls struct {
-	ids  map[string]int32 // by the encoded ACL
+	ids  map[string]int32 // index into all, keyed by the encoded ACL
 	all  []*Guard
 	free []int32 // unused indices of all
 }
 
-// Guard is one ACL. It stays valid for a deleted znode, whose index in the table may have another ACL by then.
+// Guard is a decoded ACL. The pointer remains valid after its znode is deleted, unlike the ACL's table index,
+// which may be reused.
 type Guard struct {
 	list   []wire.ACL
 	raw    string
-	anyone wire.Perm // permissions of every client
-	users  int       // references: znodes with this ACL, and callers of hold
+	anyone wire.Perm // permissions granted to world:anyone
+	users  int       // reference count; see acquire, addRef and release
 }
 
-// acquire returns the index of an encoded ACL, and whether a znode may have this ACL. Each call adds a reference,
-// which drop removes.
+// acquire interns an encoded ACL and returns its index, or false if the ACL is invalid. A successful call
+// adds a reference, which release removes.
 //
-// An entry of the scheme auth is replaced by the encoded identities who of the client.
+// Entries with the "auth" scheme are expanded to the client's identities, which are encoded in who.
 func (a *acls) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	if id, ok := a.ids[string(raw)]; ok {
 		a.all[id].users++
@@ -108,11 +109,11 @@ func (a *acls) release(id int32) {
 	a.free = append(a.free, id)
 }
 
-// ACL returns the znode's ACL. It must not be changed.
+// ACL returns the znode's ACL. The caller must not modify it.
 func (t *Tree) ACL(n *Node) []wire.ACL { return t.acls.all[n.acl].list }
 
-// Allowed reports whether one of the identities who, encoded as [wire.Identities], has at least one of the
-// permissions perm on a znode.
+// Allowed reports whether a client has at least one of the permissions in perm on n. The who argument
+// contains the client's encoded [wire.Identities].
 func (t *Tree) Allowed(n *Node, perm wire.Perm, who []byte) bool {
 	return t.guard(n).Permits(perm, who)
 }
@@ -143,7 +144,7 @@ func (t *Tree) txnAllowed(txn *Txn, n *Node, perm wire.Perm) bool {
 	return txn.Rules&RuleSkipACL != 0 || t.Allowed(n, perm, txn.Who)
 }
 
-// Redacted returns an ACL for a client that may read but not set it, without the hashes of digests.
+// Redacted returns a copy of an ACL with the digest hashes hidden, for clients without admin permission.
 func Redacted(list []wire.ACL) []wire.ACL {
 	shown := slices.Clone(list)
 	for i, a := range shown {

@@ -8,31 +8,31 @@ import (
 
 // Txn is one transaction: a client's write, or a change of a session.
 type Txn struct {
-	Term    uint64 // of the leader that proposed it; the upper half of its zxid
-	Time    int64  // clock of that leader, in milliseconds since 1970
+	Term    uint64 // Raft term of the proposal; the upper 32 bits of the zxid
+	Time    int64  // the leader's clock, in Unix milliseconds
 	Session int64
-	Conn    uint64 // nonce of the client's connection; 0 for proposals of the leader
-	Seq     uint32 // number of this write on that connection, from 1
+	Conn    uint64 // nonce of the client's connection; 0 for server-initiated transactions
+	Seq     uint32 // sequence number of this write on the connection, starting at 1
 	Op      wire.Op
 	Rules   Rules
 	Who     []byte // identities of the connection ([wire.Identities]); decoded only if an ACL needs them
-	Body    []byte // the client's request; like Who only valid during Apply
+	Body    []byte // the encoded request; like Who, valid only during Apply
 }
 
 // Result is the effect of a transaction. Its slices are valid until the next Apply with the same Result.
 type Result struct {
 	Code    wire.Code
-	Zxid    int64  // of the transaction; if it has none, the last one
-	Path    string // create, create2, sync
+	Zxid    int64  // the transaction's zxid, or the last zxid if it was not assigned one
+	Path    string // set by create, create2 and sync
 	Stat    wire.Stat
 	Multi   []wire.MultiResult
 	Changes []Change
 	Over    string // description of an exceeded quota, or ""
-	Refuser string // the path with the hard quota that has refused the write, or ""
-	Data    []byte // reconfig
-	Pending bool   // a reconfig has started; the client gets its reply at the end
-	Asker   uint64 // the connection whose reconfig this transaction has ended, or 0
-	Moved   uint64 // the connection that this transaction has deprived of its session, or 0
+	Refuser string // the path whose hard quota rejected the write, or ""
+	Data    []byte // the new configuration, set by reconfig
+	Pending bool   // a reconfig has started, and its reply is deferred until it finishes
+	Asker   uint64 // the connection that requested the reconfig that just finished, or 0
+	Moved   uint64 // the connection that lost its session to a new connection, or 0
 	Closed  int64  // the session that this transaction has closed, or 0
 }
 
@@ -41,17 +41,18 @@ type Result struct {
 type Change struct {
 	Type   wire.EventType
 	Path   string
-	ACL    *Guard // of the znode
-	Parent *Guard // of the parent
+	ACL    *Guard // the znode's ACL
+	Parent *Guard // the parent's ACL, for a creation or deletion
 }
 
 // Apply applies a transaction and stores its effect, or its error, in res.
 //
-// A write is refused unless it comes from the connection that owns its session, and has the next sequence number
-// of that connection. So all servers detect a lost proposal, or a late copy of one, in the same way.
+// A write is rejected unless it comes from the connection that owns its session and carries that connection's
+// next sequence number. All servers thereby detect a lost or duplicated proposal in the same way.
 //
-// "Every write that reaches the log takes a zxid, failed ones too, and so do createSession/closeSession". A sync
-// takes none, nor does a session that moves, nor a write that is refused because of its session.
+// As in Apache ZooKeeper, every write that reaches the log consumes a zxid even if it fails, and so does
+// creating or closing a session. No zxid is consumed by a sync, a session move, or a write rejected because
+// of its session.
 func (t *Tree) Apply(txn *Txn, res *Result) {
 	*res = Result{Zxid: t.zxid, Multi: res.Multi[:0], Changes: res.Changes[:0]}
 	if t.zxid == 0 {
@@ -106,8 +107,8 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 	}
 }
 
-// nextZxid returns the next zxid. The counter restarts with each term, but a zxid is never lower than an older one:
-// after a restore, the snapshot may be ahead of the term.
+// nextZxid assigns the next zxid. The counter restarts with each term, but zxids never decrease, even if a
+// restored snapshot came from a higher term.
 func (t *Tree) nextZxid(term uint64) int64 {
 	if uint64(t.zxid)>>32 < term&0xffffffff {
 		t.zxid = int64(term<<32 | 1)
@@ -137,8 +138,8 @@ func (t *Tree) applyOne(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out 
 	return wire.CodeUnimplemented
 }
 
-// applyMulti applies all operations of a list, or none. If one fails, the results are "0 for ops before, the code
-// at the failing op, -2 after", and the header of the reply has no error.
+// applyMulti applies a list of operations atomically. If one fails, its result holds the error code, earlier
+// results hold CodeOK, and later results hold CodeRuntimeInconsistency. The reply header reports no error.
 func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 	t.multi = true
 	defer t.endMulti()
@@ -191,7 +192,7 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 	}
 }
 
-// skip decodes an operation that is not applied.
+// skipOp consumes an operation without applying it, and reports whether it is well formed.
 func skip(op wire.Op, d *wire.Decoder) bool {
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer:
@@ -224,7 +225,7 @@ func (t *Tree) rollBack(res *Result) {
 	res.Changes = res.Changes[:0]
 }
 
-// endMulti drops what rollBack needs.
+// endMulti discards the undo state of a multi and releases the ACLs of the znodes that it deleted.
 func (t *Tree) endMulti() {
 	for _, acl := range t.dropped {
 		t.acls.release(acl)
@@ -237,8 +238,7 @@ func (t *Tree) endMulti() {
 	t.dropped = t.dropped[:0]
 }
 
-// createSession opens a session with the id and password that its first server has chosen. A second proposal of it
-// has no effect.
+// createSession opens a session with the ID and password chosen by the proposing server. It is idempotent.
 func (t *Tree) createSession(txn *Txn, res *Result) {
 	if s := t.sessions[txn.Session]; s != nil && s.Conn == txn.Conn {
 		return
@@ -251,15 +251,15 @@ func (t *Tree) createSession(txn *Txn, res *Result) {
 		res.Code = wire.CodeMarshallingError
 		return
 	}
-	if t.sessions[r.ID] != nil || r.ID != txn.Session { // two servers with one id
+	if t.sessions[r.ID] != nil || r.ID != txn.Session { // a collision means that two servers share a server ID
 		res.Code = wire.CodeDataInconsistency
 		return
 	}
 	t.sessions[r.ID] = &session{Session: Session{ID: r.ID, Timeout: r.Timeout, Password: r.Password, Conn: txn.Conn}}
 }
 
-// attach moves a session to another connection if the password is right. A second proposal of it has no effect. A
-// session from a snapshot without passwords cannot be resumed.
+// attach moves a session to another connection if the password matches. It is idempotent. A session restored
+// from a snapshot without passwords cannot be resumed.
 func (t *Tree) attach(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
 	if s == nil || s.Password == [wire.PasswordLen]byte{} || string(s.Password[:]) != string(txn.Body) {

@@ -1,14 +1,16 @@
-// Package tree is the state machine of the embedded ensemble: it applies transactions to znodes and sessions.
+// Package tree implements the embedded server's state machine. [Tree.Apply] applies transactions to znodes
+// and sessions.
 //
-// The same transactions give the same tree and the same results on every server. All input that could differ
-// between servers is in the transaction: the term, the time, the session, the connection. The package uses no
-// clock, no random numbers and no network. It starts no goroutine and takes no lock: its owner lets one
-// goroutine apply transactions, and lets readers in between.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// The behaviour is that of Apache ZooKeeper 3.9: the order of the checks, the Stat fields, the numbers of
-// sequential znodes, the failures inside a multi. Comments quote the rules that were observed on a real
-// server.
+// The state machine is deterministic: the same transactions produce the same tree and results on every
+// server. Any input that could differ between servers, such as the term, time, session and connection, is
+// part of the transaction. The package uses no clock, randomness or network. It starts no goroutines and
+// takes no locks, so the caller must not read a Tree while a transaction is being applied.
 //
-// The package enforces the ACLs of writes, by the identities in the transaction. For reads it reports which
-// identities have access, and its owner enforces that.
+// Behaviour matches Apache ZooKeeper 3.9 as observed on a real server, including the order of checks, the
+// Stat fields, sequence numbers, and errors within a multi.
+//
+// The package enforces ACLs for writes, using the identities in the transaction. For reads, the caller
+// enforces them with [Tree.Allowed].
 package tree

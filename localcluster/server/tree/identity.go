@@ -10,7 +10,7 @@ import (
 
 // Identity schemes with special rules.
 const (
-	superScheme  = "super" // of the super user; no ACL names it
+	superScheme  = "super" // the superuser; never appears in an ACL
 	digestScheme = "digest"
 )
 
@@ -33,7 +33,7 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 			add(a)
 			continue
 		}
-		if a.ID = ""; seen[a] { // the id of an entry with auth means nothing
+		if a.ID = ""; seen[a] { // the ID of an auth entry is ignored
 			continue
 		}
 		seen[a] = true
@@ -42,7 +42,7 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 		d := wire.NewDecoder(who)
 		ids.Decode(&d)
 		for _, id := range ids {
-			if id.Scheme != "ip" && id.Scheme != superScheme { // the one proves nothing, the other is no scheme of an ACL
+			if id.Scheme != "ip" && id.Scheme != superScheme { // ip is not a login, and super is not a valid ACL scheme
 				proved = true
 				add(wire.ACL{Perms: a.Perms, Scheme: id.Scheme, ID: id.ID})
 			}
@@ -54,7 +54,7 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 	return kept, len(kept) > 0
 }
 
-// valid reports whether the server knows the scheme of an entry, and the id has the right form.
+// validACLEntry reports whether an entry has a known scheme and a well-formed ID.
 func valid(a wire.ACL, rules Rules) bool {
 	switch a.Scheme {
 	case "world":
@@ -62,7 +62,7 @@ func valid(a wire.ACL, rules Rules) bool {
 	case "ip":
 		_, ok := network(a.ID)
 		return ok
-	case digestScheme: // Java leaves out what is empty at the end when it splits
+	case digestScheme: // Java's String.split drops trailing empty fields
 		return strings.Count(strings.TrimRight(a.ID, ":"), ":") == 1
 	case "sasl":
 		return rules&RuleSASL != 0 && saslName(a.ID)

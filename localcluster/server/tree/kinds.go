@@ -6,15 +6,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The ephemeralOwner of a container or a TTL znode is a value that is no session id, as on the disks of Apache
-// ZooKeeper. The top byte of a session id is a server id.
+// Containers and TTL znodes are marked with special ephemeralOwner values, as in Apache ZooKeeper's on-disk
+// format. The top byte of a real session ID is a server ID.
 const (
 	container int64 = -1 << 63
 	ttlOwner  int64 = -1 << 56 // plus the TTL in milliseconds
 	maxTTL    int64 = 1<<40 - 1
 )
 
-// isCollected reports whether the leader deletes znodes with this owner by itself.
+// isCollected reports whether owner marks a container or TTL znode, which the leader garbage-collects.
 func isCollected(owner int64) bool { return owner == container || owner>>56 == -1 }
 
 // isSession reports whether an owner is a session.
@@ -43,13 +43,13 @@ func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, c
 	return 0, wire.CodeOK
 }
 
-// parseTTLFlags reports whether flags are those of a TTL znode, and whether they are valid.
+// parseTTLFlags reports whether flags request a TTL znode, and whether they are valid.
 func parseTTLFlags(flags int32) (lives, known bool) {
 	return flags == wire.FlagTTL || flags == wire.FlagTTLSeq, flags >= 0 && flags <= wire.FlagTTLSeq
 }
 
-// multiCreateKind returns the kind of a create operation in a multi, where the flags matter too. If one is invalid, the
-// rest of the multi cannot be decoded.
+// multiCreateKind returns the effective opcode of a create within a multi, where the flags also determine the
+// znode type. ok is false for invalid flags, which make the rest of the multi undecodable.
 func multiCreateKind(op wire.Op, flags int32) (as wire.Op, ok bool) {
 	lives, known := parseTTLFlags(flags)
 	switch {
@@ -70,9 +70,9 @@ func sequential(flags int32) bool {
 	return flags == wire.FlagSequential || flags == wire.FlagEphemeral|wire.FlagSequential || flags == wire.FlagTTLSeq
 }
 
-// Collectable returns the znodes that can be deleted at now, in milliseconds since 1970: containers that have
-// lost their last child, or that never had one for unused milliseconds if that is above 0, and znodes without
-// children that have outlived their TTL.
+// Collectable yields the childless znodes that are due for deletion at now, in Unix milliseconds. These are
+// expired TTL znodes and containers that once had children. If unused is positive, they also include
+// containers that never had a child and have been idle for longer than unused milliseconds.
 func (t *Tree) Collectable(now, unused int64) iter.Seq[*Node] {
 	return func(yield func(*Node) bool) {
 		for n := range t.collected {
@@ -88,8 +88,8 @@ func (t *Tree) Collectable(now, unused int64) iter.Seq[*Node] {
 	}
 }
 
-// Collect returns the body of a transaction that deletes a znode which [Tree.Collectable] has returned, unless it
-// has changed since.
+// Collect returns the body of a transaction that deletes n, a znode yielded by [Tree.Collectable]. The
+// transaction fails if n changes before it is applied.
 func (n *Node) Collect() []byte {
 	return wire.AppendInt64(wire.AppendInt64(wire.AppendInt64(wire.AppendString(nil, n.path), n.czxid), n.mzxid), n.pzxid)
 }

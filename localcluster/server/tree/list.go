@@ -14,9 +14,9 @@ func (t *Tree) AllEphemerals() map[int64][]string {
 // SessionCount returns the number of sessions.
 func (t *Tree) SessionCount() int { return len(t.sessions) }
 
-// Succeed prepares t, which was loaded from a snapshot, to replace old. Znodes and sessions are those of t, the
-// members of the ensemble those of old, and the next zxid is above those of both. A session that is in both keeps
-// the password of old, which t may lack.
+// Succeed prepares t, which was loaded from a snapshot, to be the successor of old. t keeps its own znodes
+// and sessions, takes over old's membership, and continues with a zxid higher than either tree's. A session
+// that exists in both trees gets its password from old, because the snapshot may omit passwords.
 func (t *Tree) Succeed(old *Tree, term uint64) {
 	t.zxid = max(t.zxid, old.nextZxid(term))
 	t.members = old.members

@@ -15,8 +15,8 @@ import (
 // ErrSnapshot means that a snapshot is incomplete or damaged.
 var ErrSnapshot = errors.New("not an intact snapshot of a tree")
 
-// Load reads a snapshot. It verifies the checksum and the consistency of the parts, and allocates no more memory
-// than the bytes that it has read require.
+// Load reads a snapshot and verifies its checksum and internal consistency. Memory is allocated in proportion
+// to the bytes actually read, not to the lengths that the input declares.
 func Load(r io.Reader) (*Tree, error) {
 	t := empty()
 	l := loader{t: t, acls: make(map[int32]int32)}
@@ -73,7 +73,7 @@ func (t *Tree) loadSession(d *wire.Decoder) bool {
 // loader rebuilds the tree from the znodes of a snapshot. They come in any order, and some come twice.
 type loader struct {
 	t     *Tree
-	acls  map[int32]int32 // index in this tree by index in the snapshot
+	acls  map[int32]int32 // maps the snapshot's ACL indices to this tree's
 	early []*Node         // znodes that came before their parents
 }
 
@@ -136,7 +136,7 @@ func (l *loader) end() error {
 		return fmt.Errorf("%w: no root", ErrSnapshot)
 	}
 	for _, acl := range l.acls {
-		l.t.acls.release(acl) // reading it held it once
+		l.t.acls.release(acl) // drop the reference taken by loader.acl
 	}
 	l.t.findQuotas()
 	return nil

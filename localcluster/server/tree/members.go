@@ -21,7 +21,8 @@ type Member struct {
 	// Election is host:port; only the port is shown. The embedded server has no election port. If it is empty, the
 	// client port is shown in its place, since programs that parse the line expect two different ports.
 	Election string
-	// Client is host:port for clients, ";" and host:port for clients with TLS, or both.
+	// Client is the plaintext client host:port, followed by ";" and the TLS host:port. Either part may be
+	// absent.
 	Client string
 }
 
@@ -56,8 +57,8 @@ func configData(ms []Member, version int64) []byte {
 	return []byte(b.String())
 }
 
-// Errors of a reconfig request. Apache ZooKeeper answers most of them with -8, and with -5 if its parser fails
-// unexpectedly.
+// Errors in a reconfig request. Apache ZooKeeper reports most as BadArguments (errMembers), and unexpected
+// parser failures as MarshallingError (errParse).
 var (
 	errMembers = errors.New("bad arguments")
 	errParse   = errors.New("cannot be read")
@@ -154,7 +155,7 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 			return nil, err
 		}
 		if m.Client == "" {
-			return nil, errMembers // "each server should have at least 3 ports specified"
+			return nil, errMembers // Apache ZooKeeper requires a client port for a joining server
 		}
 		without(id)
 		next = append(next, m)
@@ -162,8 +163,9 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 	return sorted(next), nil
 }
 
-// parseFullMembership parses a complete membership, with properties separated by commas or newlines. Observers without a voter,
-// or with a standalone server, are an error like a text that cannot be parsed.
+// parseFullMembership parses a complete membership, given as properties separated by commas or newlines.
+// Having fewer than minVoters voters counts as a parse error if the list contains observers or minVoters is
+// 1.
 func parseFullMembership(s string, least int) ([]Member, error) {
 	var next []Member
 	for _, prop := range split(strings.ReplaceAll(s, ",", "\n"), "\n") {
@@ -197,7 +199,6 @@ func sorted(ms []Member) []Member {
 	return ms
 }
 
-// voters counts the voters.
 func voters(ms []Member) int {
 	n := 0
 	for _, m := range ms {
@@ -208,8 +209,8 @@ func voters(ms []Member) int {
 	return n
 }
 
-// sharesAddress reports whether two servers have the same address. As in Apache ZooKeeper, addresses that exist on every
-// machine do not count.
+// sharesAddress reports whether two servers have the same address. As in Apache ZooKeeper, loopback and
+// wildcard addresses are ignored.
 func sharesAddress(ms []Member) bool {
 	seen := make(map[string]uint64)
 	for _, m := range ms {

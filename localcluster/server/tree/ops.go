@@ -108,7 +108,7 @@ func (t *Tree) afterCreate(n *Node, res *Result) {
 func tenDigits(n int32) string {
 	var b [11]byte
 	s := strconv.AppendInt(b[:0], int64(n), 10)
-	if len(s) >= 10 || n < 0 { // a counter that has overflowed is not padded
+	if len(s) >= 10 || n < 0 { // already ten characters, or negative after an overflow and padded after the sign
 		if pad := 10 - len(s); pad > 0 {
 			return "-" + strings.Repeat("0", pad) + string(s[1:])
 		}
@@ -137,7 +137,7 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	}
 	n := p.children[base(r.Path)]
 	switch {
-	case n == nil || n.path != r.Path: // Node also finds /a for "//a"
+	case n == nil || n.path != r.Path: // the parent lookup would also match /a for "//a"
 		return wire.CodeNoNode
 	case r.Version != -1 && r.Version != n.version:
 		return wire.CodeBadVersion
@@ -213,7 +213,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	return wire.CodeOK
 }
 
-// setACL replaces an ACL. No watch fires for that.
+// setACL replaces a znode's ACL. It triggers no watches.
 func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Code {
 	path := d.String()
 	raw := d.Rest()
@@ -255,7 +255,7 @@ func (t *Tree) setACL(txn *Txn, d *wire.Decoder, out *wire.MultiResult) wire.Cod
 	return wire.CodeOK
 }
 
-// checkVersion is valid in a multi only.
+// checkVersion implements the check operation of a multi.
 func (t *Tree) checkVersion(txn *Txn, d *wire.Decoder) wire.Code {
 	var r wire.CheckRequest
 	r.Decode(d)
@@ -276,8 +276,8 @@ func (t *Tree) checkVersion(txn *Txn, d *wire.Decoder) wire.Code {
 	return wire.CodeOK
 }
 
-// closeSession closes a session and deletes its ephemeral znodes, ordered by path, so that all servers do the
-// same.
+// closeSession closes a session and deletes its ephemeral znodes. They are deleted in path order, so that the
+// result is deterministic.
 func (t *Tree) closeSession(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
 	owned := make([]*Node, 0, len(s.owned))
@@ -292,7 +292,7 @@ func (t *Tree) closeSession(txn *Txn, res *Result) {
 	res.Closed = txn.Session
 }
 
-// clone copies data out of a frame. null stays null.
+// clone copies data out of a frame, preserving the difference between nil and empty.
 func clone(b []byte) []byte {
 	if b == nil {
 		return nil

@@ -11,11 +11,10 @@ import (
 // Apache ZooKeeper keeps the names of children in a Java HashSet and lists them in the order of its buckets. The
 // order does not change while the children stay the same, and it is the same on all servers.
 
-// firstRoom is the initial number of buckets of such a set.
+// initialBuckets is the initial capacity of the emulated HashSet.
 const firstRoom = 8
 
-// bucketCount returns the number of buckets of a set that has held up to most names. At most three quarters of the
-// buckets are used.
+// bucketCount returns the capacity of a HashSet given its peak size. The load factor is 0.75.
 func bucketCount(most int32) uint32 {
 	n := uint32(firstRoom)
 	for uint32(most) > n/4*3 {
@@ -24,22 +23,22 @@ func bucketCount(most int32) uint32 {
 	return n
 }
 
-// place is a child's name and its bucket.
+// hashedChild is a child's name and its hash bucket.
 type place struct {
 	name   string
 	bucket uint32
 }
 
-// fewChildren is the number up to which sorting is faster than byBucket.
+// fewChildren is the largest number of children for which a comparison sort is faster than byBucket.
 const fewChildren = 32
 
 // Children returns the names of the children in the order in which Apache ZooKeeper lists them.
 func (n *Node) Children() iter.Seq[string] {
 	return func(yield func(string) bool) {
-		if len(n.children) == 0 { // as most znodes: a listing of a subtree asks all of them
+		if len(n.children) == 0 { // fast path, because most znodes in a recursive listing are leaves
 			return
 		}
-		var few [fewChildren]place // on the heap
+		var few [fewChildren]place // this array escapes to the heap
 		all := few[:0]
 		if len(n.children) > len(few) {
 			all = make([]place, 0, len(n.children))
@@ -71,7 +70,7 @@ func (n *Node) byAge(a, b place) int {
 	return cmp.Compare(n.children[a.name].born, n.children[b.name].born)
 }
 
-// byBucket sorts in linear time.
+// byBucket orders children by bucket with a counting sort, and by age within each bucket.
 func (n *Node) byBucket(all []place, buckets uint32) []place {
 	next := make([]int32, buckets+1) // where the next child of each bucket goes
 	for _, p := range all {

@@ -2,7 +2,7 @@ package tree
 
 import "strings"
 
-// parent returns the path of the parent; that of "/" is "/".
+// parent returns the parent path. The parent of "/" is "/".
 func parent(path string) string {
 	if i := strings.LastIndexByte(path, '/'); i > 0 {
 		return path[:i]
@@ -13,9 +13,9 @@ func parent(path string) string {
 // base returns the name after the last slash. It shares path's memory.
 func base(path string) string { return path[strings.LastIndexByte(path, '/')+1:] }
 
-// validPath reports whether path may name a znode, by the rules of Apache ZooKeeper's PathUtils: absolute, no
-// trailing slash, no empty, "." or ".." name, and none of the refused characters. These include all characters
-// beyond the basic plane, because Java sees them as two surrogates.
+// validPath reports whether path is valid according to Apache ZooKeeper's PathUtils: it is absolute, has no
+// trailing slash, has no empty, "." or ".." element, and contains no forbidden character. All characters
+// outside the Basic Multilingual Plane are forbidden, because Java sees them as surrogate pairs.
 func validPath(path string) bool {
 	if path == "" || path[0] != '/' {
 		return false
@@ -28,7 +28,7 @@ func validPath(path string) bool {
 			return false
 		}
 	}
-	for _, r := range path { // invalid UTF-8 is read as U+FFFD, which is refused
+	for _, r := range path { // invalid UTF-8 decodes to U+FFFD, which is rejected
 		if r <= 0x1f || (r >= 0x7f && r <= 0x9f) || (r >= 0xd800 && r <= 0xf8ff) || r >= 0xfff0 {
 			return false
 		}

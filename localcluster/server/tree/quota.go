@@ -15,8 +15,8 @@ const (
 	statsName  = "zookeeper_stats"
 )
 
-// quotaData is the content of those znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". A missing number is
-// -1.
+// quotaData is the parsed content of a limits or stats znode, such as
+// "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". get returns -1 for a missing key.
 type quotaData map[string]int64
 
 func parseTrack(data []byte) quotaData {
@@ -69,7 +69,8 @@ func (t *Tree) quotaOf(path string) string {
 	return ""
 }
 
-// quotaTarget returns the path to which a zookeeper_limits znode applies, or "".
+// quotaTarget returns the path that a quota znode applies to, or "" if path is not a quota znode with the
+// given name.
 func quotaTarget(path, name string) string {
 	if p, ok := strings.CutPrefix(path, quotaRoot); ok && base(path) == name {
 		return strings.TrimSuffix(p, "/"+name)
@@ -77,7 +78,8 @@ func quotaTarget(path, name string) string {
 	return ""
 }
 
-// tookQuota checks whether a new znode completes a quota.
+// registerQuota activates a quota if n is a new limits znode, and computes the initial usage if n is a new
+// stats znode.
 func (t *Tree) tookQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
 		t.updateQuotaUsage(func() { t.quotas[p] = struct{}{} })
@@ -88,15 +90,15 @@ func (t *Tree) tookQuota(n *Node) {
 	}
 }
 
-// lostQuota checks whether a deleted znode ends a quota.
+// unregisterQuota deactivates a quota if n is a deleted limits znode.
 func (t *Tree) lostQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
 		t.updateQuotaUsage(func() { delete(t.quotas, p) })
 	}
 }
 
-// updateQuotaUsage updates the usage of quotas. In a multi that happens at the end, because every operation is checked against
-// the usage before the multi.
+// updateQuotaUsage runs the quota update f. Within a multi, f is deferred until the multi succeeds, because
+// every operation is checked against the usage from before the multi.
 func (t *Tree) updateQuotaUsage(f func()) {
 	if t.multi {
 		t.quotaUpdates = append(t.quotaUpdates, f)

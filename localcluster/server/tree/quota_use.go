@@ -2,7 +2,7 @@ package tree
 
 import "strings"
 
-// QuotaUse is what the quotas of a namespace, the first part of a path, allow and what is used.
+// QuotaUse holds the total quota limits and usage of a namespace, which is the first element of a path.
 type QuotaUse struct {
 	Namespace             string
 	CountLimit, ByteLimit int64 // -1 for a quota without this limit
@@ -35,7 +35,7 @@ func (t *Tree) QuotaUses() []QuotaUse {
 	return all
 }
 
-// limit returns the hard limit, or the other one if there is none.
+// limit returns the hard limit if it is set, and otherwise the soft limit.
 func (t quotaData) limit(soft, hard string) int64 {
 	if n := t.get(hard); n >= 0 {
 		return n

@@ -25,20 +25,21 @@ func (r ReconfigRules) Append(b []byte) []byte {
 // pendingReconfig is a reconfig that is under way.
 type pendingReconfig struct {
 	want    []Member
-	zxid    int64 // of the transaction that asked for it
+	zxid    int64 // zxid of the reconfig request
 	time    int64
-	session int64 // of the client that waits for the reply
+	session int64 // session that is waiting for the reply
 	conn    uint64
 }
 
-// firstVersion is the version of the first members if reconfigEnabled is set: as in Apache ZooKeeper, the first
-// zxid of the first leader. Otherwise it is 0.
+// firstVersion is the version of the initial configuration if reconfigEnabled is set. As in Apache ZooKeeper,
+// it is the first zxid of epoch 1. Without reconfigEnabled, the version is 0.
 const firstVersion = 1 << 32
 
 // SetMembers is [Tree.Found] for a server without reconfigEnabled.
 func (t *Tree) SetMembers(ms []Member) { t.Found(ms, false) }
 
-// Found sets the first members of the ensemble, before any transaction. A standalone server has none.
+// Found bootstraps (founds) the ensemble by setting its initial members. Call it before applying any
+// transaction. A standalone server has no members.
 func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	t.members = sorted(slices.Clone(ms))
 	n := t.Node(ConfigPath)
@@ -55,8 +56,9 @@ func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	n.data, n.version = data, -1
 }
 
-// ShowAddresses shows the addresses of moved, for those that are members, in /zookeeper/config, unless a reconfig has set
-// the members. Call it before the tree serves clients or has a snapshot under way.
+// ShowAddresses updates /zookeeper/config with the addresses in moved, without changing the replicated
+// membership. It ignores non-members, and does nothing once a reconfig has set the members. Call it before
+// the tree serves clients or is snapshotted.
 func (t *Tree) ShowAddresses(moved []Member) {
 	n := t.Node(ConfigPath)
 	if n == nil || len(t.members) == 0 || t.configVersion != 0 {
@@ -82,7 +84,7 @@ func (t *Tree) dateMembers(time int64) {
 	}
 }
 
-// isVersion reports whether a request names the present version of the members.
+// isVersion reports whether v is the current configuration version.
 func (t *Tree) isVersion(v int64) bool {
 	return v == t.configVersion || (t.configVersion == 0 && v == firstVersion)
 }
@@ -90,8 +92,8 @@ func (t *Tree) isVersion(v int64) bool {
 // Members returns the members as of the last reconfig.
 func (t *Tree) Members() []Member { return t.members }
 
-// Target returns the members that a reconfig asks for, and the zxid that identifies that reconfig; 0 if there is
-// none.
+// Target returns the members requested by the pending reconfig, and the zxid that identifies that reconfig.
+// If none is pending, it returns the current members and 0.
 func (t *Tree) Target() (want []Member, zxid int64) {
 	if t.pending != nil {
 		return t.pending.want, t.pending.zxid
@@ -99,8 +101,9 @@ func (t *Tree) Target() (want []Member, zxid int64) {
 	return t.members, 0
 }
 
-// reconfig starts a reconfig, with the checks of Apache ZooKeeper in their order. The client gets its reply when
-// the ensemble has the new members, which may be at once, or when the leader gives up.
+// reconfig validates and starts a reconfig, making the same checks in the same order as Apache ZooKeeper. The
+// client gets its reply when the new membership is in effect, which may be immediately, or when the leader
+// aborts the change.
 func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	rules := ReconfigRules{Enabled: d.Bool(), Alone: d.Bool()}
 	var r wire.ReconfigRequest
@@ -133,10 +136,10 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 		return wire.CodeBadArguments
 	case !t.txnAllowed(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth
-	case !isSupported(want): // after all that Apache ZooKeeper checks, which knows no such limit
+	case !isSupported(want): // checked last, because Apache ZooKeeper has no such limit
 		return wire.CodeBadArguments
 	}
-	if slices.Equal(want, t.members) { // no member has to change for it
+	if slices.Equal(want, t.members) { // the Raft membership needs no change
 		t.updateConfigNode(want, txn.Time, res)
 		return wire.CodeOK
 	}
@@ -145,8 +148,9 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	return wire.CodeOK
 }
 
-// MembersAre handles a new membership of the log. If a reconfig has asked for it, that reconfig is complete: it is
-// a transaction that changes /zookeeper/config. res is the reply for the returned connection.
+// MembersAre notifies the tree that the Raft membership has changed to now. If that completes the pending
+// reconfig, MembersAre updates /zookeeper/config under a new zxid, stores the reply in res, and returns the
+// connection that is waiting for it. Otherwise it returns 0.
 func (t *Tree) MembersAre(term uint64, now []Member, res *Result) (conn uint64) {
 	*res = Result{Zxid: t.zxid, Multi: res.Multi[:0], Changes: res.Changes[:0]}
 	p := t.pending
@@ -171,7 +175,8 @@ func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	res.Data, res.Stat = n.data, n.Stat()
 }
 
-// giveUp ends a reconfig that the leader cannot complete. The body holds the zxid that identifies it.
+// abortReconfig cancels a reconfig that the leader cannot complete. The transaction body holds the reconfig's
+// zxid.
 func (t *Tree) giveUp(txn *Txn, res *Result) {
 	d := wire.NewDecoder(txn.Body)
 	id := d.Int64()

@@ -14,7 +14,7 @@ type Session struct {
 	Timeout  int32 // milliseconds
 	Password [wire.PasswordLen]byte
 	Conn     uint64 // nonce of the connection that owns it
-	seq      uint32 // of that connection's last write
+	seq      uint32 // sequence number of that connection's last write
 }
 
 // session is a Session with its ephemeral znodes.

@@ -15,8 +15,7 @@ const (
 	version = 3
 	// maxRecord limits one record of a snapshot, in bytes. The path and data of a znode fit into one frame.
 	maxRecord = 64 << 20
-	// chunkSize is the number of znodes, and chunkBytes the number of bytes, that are written between two calls of
-	// yield.
+	// WriteTo calls yield after every chunkSize znodes or chunkBytes bytes.
 	chunkSize  = 512
 	chunkBytes = 128 << 10
 )
@@ -28,13 +27,13 @@ const (
 	recACL
 	recNode
 	recEnd
-	recConfig // after the head
+	recConfig // written directly after recHead
 )
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // made once by the library
 
-// Snapshot is the tree at one moment. While it is being written, it keeps the old image of every znode that
-// changes. So write or close it soon.
+// Snapshot is a copy-on-write view of the tree at one point in time. Until it is written or closed, it
+// retains the old state of every znode that changes, so do not keep it open for long.
 type Snapshot struct {
 	t        *Tree
 	gen      uint64
@@ -46,13 +45,13 @@ type Snapshot struct {
 	done     atomic.Bool
 }
 
-// numbered is an ACL with the number that znodes refer to.
+// indexedACL is an encoded ACL and the table index by which znodes refer to it.
 type numbered struct {
 	id  int32
 	raw string
 }
 
-// saved is the old image of a znode that was changed or deleted.
+// savedNode is the state of a znode at the time of a snapshot.
 type saved struct {
 	path string
 	data []byte
@@ -60,8 +59,8 @@ type saved struct {
 	image
 }
 
-// Snapshot captures the present tree. The time that it takes depends on the number of sessions and of different
-// ACLs only.
+// Snapshot captures the current tree. Its cost depends on the number of sessions and distinct ACLs, not on
+// the number of znodes.
 func (t *Tree) Snapshot() *Snapshot {
 	t.gen++
 	s := &Snapshot{t: t, gen: t.gen, zxid: t.zxid, sessions: make([]Session, 0, len(t.sessions)), config: t.appendConfig(nil)}
@@ -77,8 +76,8 @@ func (t *Tree) Snapshot() *Snapshot {
 	return s
 }
 
-// OmitPasswords leaves out the passwords of sessions, so that a client that may read the znodes can have the
-// snapshot.
+// OmitPasswords removes the session passwords, which makes the snapshot safe to give to a client that may
+// read all znodes.
 func (s *Snapshot) OmitPasswords() {
 	for i := range s.sessions {
 		s.sessions[i].Password = [wire.PasswordLen]byte{}
@@ -88,7 +87,8 @@ func (s *Snapshot) OmitPasswords() {
 // Close releases the snapshot. Any goroutine may call it at any time.
 func (s *Snapshot) Close() { s.done.Store(true) }
 
-// save stores the image of a znode that is about to change, for each snapshot that is older than its last change.
+// save implements copy-on-write and must be called before n is modified. It copies n's state into each open
+// snapshot taken since n last changed.
 func (t *Tree) save(n *Node) {
 	if n.gen == t.gen {
 		return
@@ -143,7 +143,7 @@ func (s *Snapshot) write(out *recordWriter, n *Node, yield func()) {
 		out.node(saved{n.path, n.data, n.acl, n.image})
 		out.yieldPeriodically(yield)
 	}
-	for name := range n.Children() { // read again, they are listed in this order
+	for name := range n.Children() { // loading the children in this order preserves their listing order
 		if child := n.children[name]; child != nil {
 			s.write(out, child, yield)
 		}
@@ -157,11 +157,11 @@ type recordWriter struct {
 	crc uint32
 	err error
 
-	nodes, bytes int // written since the last rest
+	nodes, bytes int // written since the last yield
 }
 
-// yieldPeriodically calls yield after so many znodes or bytes, because a goroutine that needs the tree, and with it the
-// heartbeats of the leader, must not wait for long.
+// yieldPeriodically calls yield after each chunk. Holding the tree lock for longer would block the applying
+// goroutine, and with it the leader's heartbeats.
 func (o *recordWriter) yieldPeriodically(yield func()) {
 	if o.nodes >= chunkSize || o.bytes >= chunkBytes {
 		o.nodes, o.bytes = 0, 0

@@ -10,7 +10,7 @@ import (
 // Tree is the replicated state: znodes and sessions.
 type Tree struct {
 	root      *Node
-	count     int // of znodes
+	count     int // number of znodes
 	sessions  map[int64]*session
 	collected map[*Node]struct{}  // containers and TTL znodes
 	quotas    map[string]struct{} // paths that have a quota
@@ -19,7 +19,7 @@ type Tree struct {
 	dataSize  int64
 	ephCount  int
 
-	members       []Member         // of the ensemble; none on a standalone server
+	members       []Member         // ensemble members; empty on a standalone server
 	configVersion int64            // zxid of the last change of members, or 0
 	pending       *pendingReconfig // the reconfig that is under way, or nil
 
@@ -27,34 +27,35 @@ type Tree struct {
 	snaps []*Snapshot
 
 	multi        bool     // a multi is being applied
-	undo         []func() // undo the operations of the multi so far
-	quotaUpdates []func() // quota updates of the multi
+	undo         []func() // undo log of the current multi
+	quotaUpdates []func() // quota updates deferred until the multi succeeds
 	dropped      []int32  // ACLs of znodes that the multi has deleted
 }
 
-// Node is one znode. It is valid until the next Apply.
+// Node is a znode. It is valid until the next Apply.
 //
-// The garbage collector scans a million of them repeatedly, so rare properties have no field of their own.
+// The garbage collector may have to scan a million Nodes, so the struct is kept small and rarely used
+// properties have no field of their own.
 type Node struct {
 	path     string
 	data     []byte
 	parent   *Node            // nil for the root
 	children map[string]*Node // by name; nil until there is one
 	image
-	gen          uint64 // the last snapshot that does not need this znode's old image
+	gen          uint64 // Tree.gen at the last change; only later snapshots need a copy
 	acl          int32  // index in the table of ACLs
 	peakChildren int32  // maximum number of children so far
-	births       int32  // children that were ever added
-	born         int32  // position of this znode among the parent's births, from 1
+	births       int32  // number of children ever added
+	born         int32  // insertion order among its siblings, starting at 1
 }
 
-// image holds the properties of a znode in a snapshot, other than path, data and ACL.
+// nodeMeta holds the znode properties that a snapshot stores besides the path, data and ACL.
 type image struct {
 	czxid, mzxid, pzxid int64
 	ctime, mtime        int64
 	version, aversion   int32
-	creates             int32 // children ever created: the next number of a sequential child
-	owner               int64 // session of an ephemeral; negative for containers and TTL znodes, see kinds.go; or 0
+	creates             int32 // number of children ever created, which is the next sequence number
+	owner               int64 // an ephemeral's session ID, a container or TTL marker (see kinds.go), or 0
 }
 
 // New returns the tree of a new ensemble: the root and the znodes below /zookeeper.
@@ -66,7 +67,7 @@ func New() *Tree {
 		t.insert(&Node{path: path, data: []byte{}, acl: world})
 		t.acls.addRef(world)
 	}
-	t.acls.release(world) // one reference too many
+	t.acls.release(world) // drop the extra reference taken by acquire
 	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, image: image{aversion: -1}})
 	return t
 }
@@ -86,7 +87,7 @@ func (t *Tree) insert(n *Node) {
 	t.dataSize += int64(len(n.path) + len(n.data))
 }
 
-// join is insert for a known parent.
+// insertChild adds n to the tree as a child of p.
 func (t *Tree) join(p, n *Node) {
 	t.count++
 	t.dataSize += int64(len(n.path) + len(n.data))
@@ -101,12 +102,12 @@ func (t *Tree) join(p, n *Node) {
 	p.adopt(n)
 }
 
-// adopt adds n to the list of children.
+// addChild adds child to n.children.
 func (n *Node) adopt(child *Node) {
 	if n.children == nil {
 		n.children = make(map[string]*Node)
 	}
-	if child.born == 0 { // rollBack restores znodes that have their position
+	if child.born == 0 { // a znode restored by rollBack keeps its original order
 		n.births++
 		child.born = n.births
 	}
@@ -114,7 +115,7 @@ func (n *Node) adopt(child *Node) {
 	n.peakChildren = max(n.peakChildren, int32(len(n.children)))
 }
 
-// manyChildren is the length from which on a shrinking list of children releases memory.
+// manyChildren is the peak size above which a children map is reallocated once it is mostly empty.
 const manyChildren = 1 << 10
 
 // remove undoes insert.
@@ -157,7 +158,8 @@ func (t *Tree) Node(path string) *Node {
 // LastZxid returns the zxid of the last transaction that took one.
 func (t *Tree) LastZxid() int64 { return t.zxid }
 
-// NodeCount returns the number of znodes as Apache ZooKeeper counts them: the root has two names and counts twice.
+// NodeCount returns the number of znodes as Apache ZooKeeper counts them. The root counts twice, as "" and
+// "/".
 func (t *Tree) NodeCount() int { return t.count + 1 }
 
 // DataSize returns the bytes of all paths and data.
@@ -186,9 +188,8 @@ func (n *Node) Descendants() int {
 	return count
 }
 
-// Stat returns the znode's Stat. "Stat.cversion = 2*creates - numChildren", which
-// grows by one with each creation and each deletion of a child; "ephemeralOwner is 0
-// for container and TTL nodes in replies".
+// Stat returns the znode's Stat. As in Apache ZooKeeper, Cversion is 2*creates - numChildren, which increases
+// by one whenever a child is created or deleted, and EphemeralOwner is 0 for containers and TTL znodes.
 func (n *Node) Stat() wire.Stat {
 	owner := n.owner
 	if isCollected(owner) {

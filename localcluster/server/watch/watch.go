@@ -1,11 +1,13 @@
-// Package watch is the watch table of one server.
+// Package watch implements a server's watch [Table].
 //
-// Watches are not replicated. A server adds those of its own connections, and fires them in the order of the
-// changes that it applies. A watch fires once, unless it is persistent. The package sends nothing: it calls a
-// function for each watcher, without holding its lock. It starts no goroutine.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// As in Apache ZooKeeper, there is one table for data and one for children. A watcher gets at most one event for a
-// change from each, even if several of its watches match.
+// Watches are not replicated. A server registers the watches of its own connections and fires them in the
+// order in which it applies changes. A watch fires once unless it is persistent. The package does no I/O and
+// starts no goroutines: it calls a function for each watcher, without holding its lock.
+//
+// As in Apache ZooKeeper, data watches and child watches are kept separately. A watcher receives at most one
+// event of each kind per change, even if several of its watches match.
 package watch
 
 import (
@@ -32,8 +34,8 @@ type Mode uint8
 // The modes.
 const (
 	Once       Mode = 1 << iota // removed when it fires
-	Persistent                  // stays
-	Recursive                   // stays, and also reports changes below the path; only with the kind Data
+	Persistent                  // kept after it fires
+	Recursive                   // persistent, and also reports changes to descendants; only for the Data kind
 	anyMode    = Once | Persistent | Recursive
 )
 
@@ -142,7 +144,8 @@ func (t *Table[W]) trigger(k Kind, path string) []W {
 	return all
 }
 
-// fromAbove adds the recursive watchers of the paths above this one. The caller holds the lock.
+// appendRecursive appends the watchers that have a recursive watch on an ancestor of path, without
+// duplicates. The caller holds the lock.
 func (t *Table[W]) fromAbove(all []W, path string) []W {
 	here := len(all)
 	var seen map[W]struct{}
@@ -194,7 +197,7 @@ func (t *Table[W]) removeModes(at key, w W, m Mode) bool {
 	return true
 }
 
-// modes returns the kind and modes for the watch type of a checkWatches or removeWatches request.
+// modes returns the data and child watch modes that a checkWatches or removeWatches request refers to.
 func modes(typ wire.WatcherType) (data, child Mode) {
 	switch typ {
 	case wire.WatcherChildren:

@@ -15,7 +15,7 @@ import (
 // Address is the address of a listener. Without a Host, Apache ZooKeeper listens on all addresses of the machine.
 type Address struct {
 	Host string
-	Port int // 0 is any free one
+	Port int // 0 picks any free port
 }
 
 // Config is a complete configuration. Missing keys have the defaults of Apache ZooKeeper 3.9.
@@ -24,16 +24,16 @@ type Config struct {
 	InitLimit, SyncLimit   int // in ticks
 	DataDir, LogDir        string
 	Client, Secure         *Address // nil for none
-	MaxConns               int      // connections of one address; 0 is no limit
-	MaxTotal               int      // connections of all addresses; 0 is no limit
+	MaxConns               int      // connection limit per client address; 0 is no limit
+	MaxTotal               int      // total connection limit; 0 is no limit
 	MinTimeout, MaxTimeout time.Duration
 	MaxFrame               int // jute.maxbuffer, in bytes
-	MaxOutstanding         int // pending requests of all clients
+	MaxOutstanding         int // limit on pending requests across all clients
 	SnapCount              uint64
-	ID                     int      // of this server; 0 if neither myid nor the caller sets it
-	Members                []Member // by id; none for a standalone server
+	ID                     int      // this server's ID; 0 if neither myid nor the caller sets it
+	Members                []Member // sorted by ID; empty for a standalone server
 	Observer               bool     // this server has no vote
-	Standalone             bool     // standaloneEnabled: a single member is no ensemble
+	Standalone             bool     // standaloneEnabled: a single member runs in standalone mode
 	Reconfig               bool
 	Join                   bool // zooctl.join: without data, the server waits until a reconfig adds it
 	ListenAll              bool // the quorum and election ports listen on all addresses
@@ -45,7 +45,7 @@ type Config struct {
 	Metrics       *Address // nil for none
 	TLS           TLS
 	SuperDigest   string            // super:HASH
-	SASLUsers     map[string]string // name to password, of the section Server in the JAAS file
+	SASLUsers     map[string]string // passwords by user name, from the Server section of the JAAS file
 	SASLSupers    []string          // superUser, superUser.1 …: SASL users that bypass every ACL
 	SASLOptional  bool              // allowSaslFailedClients: a failed login leaves the client connected, without an identity
 	SkipACL       bool
@@ -59,21 +59,21 @@ type Config struct {
 	Text              string // content of the file
 }
 
-// Admin is the AdminServer, which answers over HTTP.
+// Admin configures the HTTP AdminServer.
 type Admin struct {
 	Enabled bool
 	Address Address
-	Given   bool // the port is configured, not the default
+	Given   bool // the port was set explicitly
 	Path    string
 
 	NoSnapshot, NoRestore bool          // the command is turned off
-	Interval              time.Duration // between two snapshots or two restores; 0 is the default, negative no limit
+	Interval              time.Duration // minimum time between snapshots, and between restores; 0 is the default, negative means no limit
 }
 
 // TLS configures the secure client port.
 type TLS struct {
 	Key, Trust Store
-	Auth       string   // of clients: "need", "want" or "none"
+	Auth       string   // client authentication: "need", "want" or "none"
 	Protocols  []string // in Java's names; empty for the defaults
 	Ciphers    []string // by IANA name; empty for the defaults
 	Reload     bool     // client.certReload: changes of the stores take effect without a restart
@@ -87,10 +87,10 @@ type Store struct {
 
 // Input contains the sources of a configuration.
 type Input struct {
-	Name  string // of the file, for messages
+	Name  string // file name, for messages
 	Text  string
 	Flags []Property // system properties, with their full names: zookeeper.snapCount
-	ID    int        // replaces the file myid; 0 reads the file
+	ID    int        // server ID; 0 reads it from the myid file
 	// Read returns the content of another file that the configuration names. If the file does not exist, the
 	// error satisfies errors.Is(err, fs.ErrNotExist).
 	Read func(name string) (string, error)
@@ -105,7 +105,7 @@ type Warning struct {
 
 func (w Warning) String() string { return place(w.File, w.Line) + w.Text }
 
-// Error is the reason why a configuration is refused.
+// Error describes why a configuration was rejected.
 type Error struct {
 	File   string
 	Line   int // 0 if no line is at fault
@@ -124,11 +124,11 @@ func place(file string, line int) string {
 	return file + ":" + strconv.Itoa(line) + ": "
 }
 
-// parser is one call of Parse.
+// parser holds the state of one call to Parse.
 type parser struct {
 	in       Input
 	cfg      Config
-	lines    map[string]int // of the keys in the file
+	lines    map[string]int // line number of each key in the file
 	warnings []Warning
 	stores   struct{ key, trust string } // files that hold the passwords of the stores
 	jaas     string
@@ -142,11 +142,10 @@ type parser struct {
 		port        int
 	}
 	dynamic []Property // the lines that describe members
-	from    string     // the file with these lines
+	from    string     // the file that contains the member lines
 }
 
-// Parse reads a configuration. The error, if any, is an [*Error], or that of Read for a file that exists and
-// cannot be read.
+// Parse parses a configuration. Any error is an [*Error], including a failure of in.Read.
 func Parse(in Input) (*Config, []Warning, error) {
 	p := &parser{in: in, lines: map[string]int{}, from: in.Name}
 	p.defaults()
@@ -196,7 +195,7 @@ func last(props []Property) []Property {
 	return kept
 }
 
-// canonicalKey turns Kafka's spelling of a key about TLS into ZooKeeper's.
+// canonicalKey converts Kafka's spelling of a TLS key to ZooKeeper's.
 func canonicalKey(key string) string {
 	name, _ := strings.CutPrefix(key, "zookeeper.")
 	if !javaconf.IsSecurityKey(name) {
@@ -205,8 +204,9 @@ func canonicalKey(key string) string {
 	return strings.TrimSuffix(key, name) + javaconf.Spelling(name)
 }
 
-// unknown handles a key that no table has. name lacks the prefix of a flag. A misspelled key about security
-// would leave the server less safe than its operator thinks.
+// unknown handles an unrecognized key; name is the key without a flag's "zookeeper." prefix. An unknown
+// security key is an error rather than a warning, because a typo would leave the server less secure than its
+// operator believes.
 func (p *parser) unknown(name string, prop Property) error {
 	label := prop.Key
 	if prop.Line == 0 {
@@ -246,14 +246,15 @@ func (p *parser) file(props []Property) error {
 	return nil
 }
 
-// isRelativeData reports whether a property names a folder for data by a relative path.
-// hasLostBackslash reports whether prop is a path with no separator after its drive, which is what remains of C:\data.
+// hasLostBackslash reports whether prop is a path with no separator after the drive letter. That happens when
+// the backslash in C:\data is parsed as an escape.
 func hasLostBackslash(prop Property) bool {
 	isPath := prop.Key == "dataDir" || prop.Key == "dataLogDir" || prop.Key == "dynamicConfigFile" || strings.HasSuffix(prop.Key, "Store.location")
 	v := prop.Value
 	return isPath && len(v) > 2 && v[1] == ':' && v[2] != '/' && v[2] != '\\'
 }
 
+// isRelativeData reports whether prop sets a data or log directory to a relative path.
 func isRelativeData(prop Property) bool {
 	return (prop.Key == "dataDir" || prop.Key == "dataLogDir") && prop.Value != "" && !filepath.IsAbs(prop.Value) && !os.IsPathSeparator(prop.Value[0])
 }
@@ -278,7 +279,7 @@ func (p *parser) property(prop Property) error {
 	return nil
 }
 
-// use applies a property to its key.
+// apply sets key k from prop, or warns that the key is ignored.
 func (p *parser) use(k key, prop Property) error {
 	if k.set == nil {
 		name := prop.Key
@@ -302,7 +303,8 @@ func redactedValue(prop Property) string {
 	return prop.Value
 }
 
-// flags applies the system properties. The file overrides them, as in Java, where reading the file sets them.
+// applyFlags applies the -D system properties. The file takes precedence, as in Apache ZooKeeper, which
+// overwrites system properties while reading the file.
 func (p *parser) flags(props []Property) error {
 	for _, prop := range props {
 		if err := p.flag(prop); err != nil {
@@ -319,7 +321,7 @@ func (p *parser) flag(prop Property) error {
 	switch {
 	case !ok && ours:
 		return p.unknown(name, prop)
-	case !ok || (!ours && k.from == fileOnly): // Java's own, or of a library there
+	case !ok || (!ours && k.from == fileOnly): // a property of the JVM or of a Java library
 	case k.from == fileOnly:
 		p.warn(0, "-D%s is ignored, as Apache ZooKeeper ignores it: %s must be in the file", prop.Key, name)
 	case ours && k.from == bareFlag:

@@ -1,11 +1,13 @@
-// Package zoocfg reads the configuration of an Apache ZooKeeper server, zoo.cfg,
-// as version 3.9 reads it: text in, a [Config] and warnings out.
+// Package zoocfg parses zoo.cfg, the Apache ZooKeeper server configuration, following version 3.9. [Parse]
+// returns a [Config] and warnings.
 //
-// No key of a file is skipped silently. Each key has one of three results: it takes effect; or it is ignored, with
-// a warning that names it and says why that does no harm; or the file is refused, because the server cannot do
-// what the key asks for and would behave differently without it. A refusal names the file and the line. [Parse]
-// also refuses what Apache ZooKeeper refuses.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// The package opens no file and no socket. The caller passes a function that reads the other files which a
-// configuration names.
+// No key in a file is skipped silently. Each key takes effect, is ignored with a warning that explains why
+// that is harmless, or is rejected because it is unsupported and ignoring it would change the server's
+// behaviour. Errors include the file and line. Parse also rejects configurations that Apache ZooKeeper
+// rejects.
+//
+// The package does no I/O. The caller supplies a function that reads any other files that the configuration
+// refers to.
 package zoocfg

@@ -19,7 +19,8 @@ const (
 	bareFlag               // as -DNAME only
 )
 
-// key is a known key. A key without set is ignored for the reason in why. A name that ends in * is a prefix.
+// key describes a known configuration key. If set is nil, the key is ignored and ignoreReason explains why. A
+// name that ends in * matches a prefix.
 type key struct {
 	name string
 	from source
@@ -167,7 +168,7 @@ var securityKeys = []key{
 	{name: "snapshot.trust.empty", from: property, why: "a log without its snapshot is never trusted"},
 }
 
-// Types of values
+// Parsers for value types
 
 var errNumber = errors.New("it is not a number in the allowed range")
 
@@ -184,11 +185,11 @@ func atLeast0(n *int, v string) error {
 	if err := parseInt(n, v); err != nil {
 		return err
 	}
-	*n = max(*n, 0) // "0 … removes the limit", and so does a negative number
+	*n = max(*n, 0) // zero or a negative number removes the limit
 	return nil
 }
 
-// millis takes milliseconds.
+// parseMillis parses a duration in milliseconds.
 func millis(d *time.Duration, v string) error {
 	var n int
 	if err := parseInt(&n, v); err != nil {
@@ -210,7 +211,7 @@ func text(s *string, v string) error {
 	return nil
 }
 
-// host takes a name or an address. An IPv6 address may be in brackets, as in a URL.
+// parseHost parses a host name or address. An IPv6 address may be in brackets, as in a URL.
 func host(s *string, v string) error {
 	if inner, ok := strings.CutPrefix(v, "["); ok && strings.HasSuffix(inner, "]") {
 		v = strings.TrimSuffix(inner, "]")
@@ -244,7 +245,7 @@ func parseJavaBool(b *bool, v string) error {
 	return nil
 }
 
-// parseNegatedJavaBool is truth for a field with the opposite meaning.
+// parseNegatedJavaBool is like parseJavaBool but stores the opposite value.
 func parseNegatedJavaBool(b *bool, v string) error {
 	*b = !strings.EqualFold(v, "true")
 	return nil
@@ -290,7 +291,7 @@ func refuseFalse(why string) func(*parser, string) error {
 	}
 }
 
-// list splits words that are separated by commas.
+// splitList splits a comma-separated list and drops empty elements.
 func list(v string) []string {
 	var words []string
 	for w := range strings.SplitSeq(v, ",") {
@@ -301,7 +302,7 @@ func list(v string) []string {
 	return words
 }
 
-// unlessSet takes a list for a setting that a more specific key has not set.
+// setListIfEmpty parses a list into words, unless a more specific key has already set it.
 func unlessSet(words *[]string, v string) error {
 	if len(*words) == 0 {
 		*words = list(v)
@@ -328,7 +329,7 @@ func setSnapCount(p *parser, v string) error {
 	if err := parseInt(&n, v); err != nil {
 		return err
 	}
-	p.cfg.SnapCount = uint64(max(n, 2)) // as Apache ZooKeeper resets it
+	p.cfg.SnapCount = uint64(max(n, 2)) // Apache ZooKeeper also raises smaller values to 2
 	return nil
 }
 
@@ -383,7 +384,7 @@ func setAuthProvider(_ *parser, v string) error {
 	if head == "org.apache.zookeeper.server.auth." {
 		switch name {
 		case "SASLAuthenticationProvider", "X509AuthenticationProvider", "DigestAuthenticationProvider", "IPAuthenticationProvider":
-			return nil // it is always on
+			return nil // built in
 		}
 	}
 	return errors.New("Java classes are not supported")

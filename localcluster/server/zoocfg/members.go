@@ -15,7 +15,7 @@ import (
 type Member struct {
 	ID             int
 	Host           string
-	Port, Election int      // for the other servers
+	Port, Election int      // quorum and election ports
 	Client         *Address // nil if the line has none
 	Observer       bool
 }
@@ -54,7 +54,7 @@ func (p *parser) validateMainFile() error {
 	return nil
 }
 
-// keyLocation names the line of a key.
+// errorAtKey annotates err with the file and line of key.
 func (p *parser) keyLocation(key string, err error) error {
 	return &Error{File: p.in.Name, Line: p.lines[key], Reason: err.Error()}
 }
@@ -115,7 +115,7 @@ func (p *parser) members() error {
 	return p.self()
 }
 
-// inMembers names the line of a member.
+// errorAtMember annotates err with the location and text of a member line.
 func (p *parser) inMembers(prop Property, err error) error {
 	return &Error{File: p.from, Line: prop.Line, Reason: fmt.Sprintf("%s=%s: %v", prop.Key, prop.Value, err)}
 }
@@ -192,7 +192,7 @@ func ParseMember(key, value string) (Member, error) {
 		return m, serverline.ErrForm
 	case s.Secure != nil:
 		return m, errors.New(`not supported: a port for TLS after the second ";"; remove it, and set secureClientPort`)
-	case peer.Port == 0, peer.Election == 0: // the other servers could not know it
+	case peer.Port == 0, peer.Election == 0: // the other servers could not discover a random port
 		return m, errors.New(`"0" is not a port`)
 	}
 	m = Member{ID: id, Host: peer.Host, Port: peer.Port, Election: peer.Election, Observer: peer.Observer}

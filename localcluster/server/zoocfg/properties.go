@@ -9,11 +9,11 @@ import (
 // Property is one key with its value.
 type Property struct {
 	Key, Value string
-	Line       int // of its start, from 1; 0 for a flag
+	Line       int // line on which the property starts, from 1; 0 for a flag
 }
 
-// Properties splits text as java.util.Properties does. A key may occur more than once; Java takes the last.
-// Unlike Java, it keeps the bytes, so that a path in UTF-8 names the right file.
+// Properties parses text like java.util.Properties, but returns every occurrence of a key; Java keeps the
+// last. Unlike Java it does not transcode the bytes, so UTF-8 paths stay intact.
 func Properties(text string) ([]Property, error) {
 	found, err := javaconf.Properties(text)
 	var all []Property
@@ -23,10 +23,10 @@ func Properties(text string) ([]Property, error) {
 	return all, ownError(err)
 }
 
-// Users returns the users and passwords of one section of a JAAS configuration: the options
-// user_NAME="PASSWORD" of its DigestLoginModule, or of Kafka's PlainLoginModule. It returns none if there is no
-// such section. Any other module in the section is an error, because it would use something else than passwords.
-// Other sections are skipped.
+// Users returns the user names and passwords from one section of a JAAS configuration. They are the
+// user_NAME="PASSWORD" options of its DigestLoginModule or of Kafka's PlainLoginModule. Users returns none if
+// the section is missing. Any other login module in the section is an error, because only passwords are
+// supported.
 func Users(text, section string) (map[string]string, error) {
 	users, err := javaconf.Users(text, section, nil)
 	return users, ownError(err)

@@ -4,7 +4,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// SyncDir waits until the names in a directory are on disk.
+// SyncDir flushes a directory's entries to disk.
 func SyncDir(dir string) error {
 	return atomicfile.SyncDir(dir)
 }

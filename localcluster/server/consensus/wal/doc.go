@@ -1,37 +1,38 @@
-// Package wal keeps records on disk, in the order in which they were appended.
+// Package wal implements a segmented write-ahead log. [Open] replays a log, and [Log.Append] adds records to
+// it.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 //
 // Guarantees:
 //
-//   - When [Log.Append] returns nil, the record is on disk, with one fdatasync.
-//   - [Open] returns every acknowledged record, in order. It cuts off the rest of
-//     an unacknowledged record that a crash has left.
-//   - If a damaged record is followed by an intact one, Open fails and names the
-//     file and the offset. It repairs nothing by guessing.
-//   - After a disk error every later Append fails, since the state of the kernel's
-//     pages is unknown.
+//   - When [Log.Append] returns nil, the record is durable. Each append costs one fdatasync.
+//   - [Open] replays every acknowledged record, in order. It truncates a partial record left by a crash.
+//   - If a damaged record is followed by an intact record, Open fails and reports the file and offset. It
+//     does not attempt a repair.
+//   - After a disk error every later Append fails, because the state of the page cache is unknown.
 //
-// The package does not interpret records, and does not lock the directory: the caller makes sure that only one
-// process uses it.
+// The package does not interpret records and does not lock the directory. The caller must ensure that only
+// one process uses it.
 //
-// etcd's own packages wal and snap would bring gRPC, protocol descriptors and Prometheus into the program: 200
-// packages, 6 MB, and a third of the time of 'zooctl get'. They also cannot say where a log is damaged.
+// etcd's wal and snap packages are not used because they would pull in gRPC, protocol descriptors and
+// Prometheus. That costs 200 packages, 6 MB, and a third of the run time of 'zooctl get'. They also cannot
+// report where a log is damaged.
 //
 // # Format
 //
-// A log is a sequence of segments, files named by their number in hexadecimal. A segment begins with a header:
-// magic, salt, its own number, the number of its first record, checksum. The records follow, each at a
-// multiple of 8 bytes:
+// A log is a sequence of segment files, named by their number in hexadecimal. A segment begins with a header:
+// magic, salt, segment number, number of its first record, checksum. The records follow, aligned to 8 bytes:
 //
-//	length   4 bytes   of the data, never 0
-//	checksum 4 bytes   CRC-32C of salt, the rest of this header, and the data
-//	number   8 bytes   one more than that of the previous record
-//	tag      8 bytes   the caller's
+//	length   4 bytes   length of the data, never 0
+//	checksum 4 bytes   CRC-32C of the salt, the rest of this header, and the data
+//	number   8 bytes   sequence number, incremented for each record
+//	tag      8 bytes   supplied by the caller
 //	data
 //
-// Integers are little-endian. The rest of a segment is zero. Each log has a random salt, so that no data from
-// a client can look like a record.
+// Integers are little-endian. The rest of a segment is zero-filled. Each log has a random salt, so that
+// client data cannot be mistaken for a record.
 //
-// Append syncs a record before it writes the next one. So a damaged record that is followed by an intact one
-// was acknowledged, and the log is refused. A damaged record at the end is an unfinished write, and the log
-// ends before it.
+// Append syncs each record before writing the next. A damaged record that is followed by an intact record
+// must therefore have been acknowledged, and the log is rejected. A damaged final record is treated as a torn
+// write and discarded.
 package wal

@@ -10,7 +10,7 @@ const (
 	suffix     = ".log"
 	magic      = "zooctlL1"
 	headerLen  = 40
-	headLen    = 24        // of a record's header
+	headLen    = 24
 	maxRecord  = 1<<31 - 1 // bytes
 	keepBuffer = 1 << 20   // a larger buffer is not kept for the next record
 )
@@ -39,8 +39,8 @@ func appendRecord(b []byte, salt, number, tag uint64, data []byte) []byte {
 	return append(b, make([]byte, int(recordLen(len(data)))-headLen-len(data))...)
 }
 
-// record reads the record at an offset of a segment. An intact record has the right checksum and a number of
-// at least least.
+// parseRecord decodes the record at offset in seg. ok is true if the checksum matches and the record number
+// is at least minNumber.
 func record(seg []byte, offset int64, salt, least uint64) (data []byte, number, tag uint64, ok bool) {
 	if offset+headLen > int64(len(seg)) {
 		return nil, 0, 0, false

@@ -53,7 +53,7 @@ func (l *Log) checkSuccession(name string, seg []byte) error {
 	return nil
 }
 
-// records passes the records of a segment to give, and returns the offset of the end.
+// replayRecords calls fn for each record in a segment, and returns the offset after the last intact record.
 func (l *Log) records(name string, seg []byte, give func([]byte) error) (int64, error) {
 	last := &l.segments[len(l.segments)-1]
 	for l.offset = headerLen; ; l.next++ {
@@ -73,7 +73,8 @@ func (l *Log) records(name string, seg []byte, give func([]byte) error) (int64, 
 	if isZero(seg[min(l.offset, int64(len(seg))):]) {
 		return l.offset, nil
 	}
-	// An intact record after this offset was written when everything before it was on disk.
+	// Distinguish a torn write from corruption. An intact record further on proves that the damaged record
+	// had already been synced.
 	for at := l.offset; at+headLen <= int64(len(seg)); at += 8 {
 		if _, number, _, ok := record(seg, at, l.salt, l.next); ok {
 			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is not intact, and record %d follows at offset %d", l.next, number, at)}
@@ -82,11 +83,12 @@ func (l *Log) records(name string, seg []byte, give func([]byte) error) (int64, 
 	return l.offset, nil
 }
 
-// isZero is fast, since most of the last segment is reserved space.
+// isZero reports whether b contains only zeros. It must be fast, because most of the last segment is
+// preallocated space.
 func isZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
-// resume opens the last segment to continue it at end. It first clears what an unfinished write has left there:
-// old bytes must not follow a new record.
+// resume opens the last segment for appending at offset end. It first erases the remains of any torn write,
+// so that stale bytes cannot follow a new record.
 func (l *Log) resume(name string, seg []byte, end int64) error {
 	f, err := os.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {

@@ -4,7 +4,7 @@ package wal
 
 import "os"
 
-// datasync waits until what was written is on disk.
+// datasync flushes f to disk.
 func datasync(f *os.File) error { return f.Sync() }
 
 // reserve gives f a length of size bytes, which read as zero.

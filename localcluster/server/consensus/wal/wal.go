@@ -21,15 +21,15 @@ type Options struct {
 	// Synced receives the duration of each fsync of a record. It may be nil.
 	Synced func(time.Duration)
 
-	// Sync replaces fsync in tests of disk errors; nil for the system's call.
+	// Sync, if set, replaces fsync so that tests can inject disk errors.
 	Sync func(*os.File) error
 
-	// Head returns the first record of a new segment. It repeats what is still needed from earlier segments, so
-	// that [Log.DropBefore] can delete them.
+	// Head returns the first record of a new segment. The record must repeat any state that is still needed
+	// from earlier segments, so that [Log.DropBefore] can delete them.
 	Head func() []byte
 }
 
-// DamagedError is the place at which a log is damaged.
+// DamagedError reports the location and cause of log corruption.
 type DamagedError struct {
 	File   string
 	Offset int64 // in bytes
@@ -47,8 +47,8 @@ type Log struct {
 	salt     uint64
 	segments []segment // in order; the last is open
 	file     *os.File
-	offset   int64  // of the next record
-	next     uint64 // its number
+	offset   int64  // file offset of the next record
+	next     uint64 // number of the next record
 	buf      []byte
 	err      error // the first disk error
 }
@@ -57,11 +57,11 @@ type Log struct {
 type segment struct {
 	number uint64
 	first  uint64 // number of its first record
-	tag    uint64 // the highest of its records
+	tag    uint64 // highest tag of any record in the segment
 }
 
-// Open opens or creates the log in dir, and passes every record in it to replay. The data is valid during the
-// call only. An error of replay ends Open.
+// Open opens or creates the log in dir and calls replay for every record. The data is valid only during the
+// call. If replay returns an error, Open fails.
 func Open(dir string, opt Options, replay func(data []byte) error) (*Log, error) {
 	if opt.SegmentBytes == 0 {
 		opt.SegmentBytes = 4 << 20
@@ -145,8 +145,8 @@ func (l *Log) write(data []byte, tag uint64) error {
 	return nil
 }
 
-// cut starts a new segment. The file gets its name when header and head are on disk, so that every visible segment
-// is complete.
+// startSegment starts a new segment. The file is renamed into place only after its header and first record
+// are on disk, so every visible segment is valid.
 func (l *Log) cut() error {
 	number := uint64(1)
 	if n := len(l.segments); n > 0 {
@@ -157,7 +157,7 @@ func (l *Log) cut() error {
 		return err
 	}
 	if l.file != nil {
-		if err := l.file.Close(); err != nil { // all of it is synced
+		if err := l.file.Close(); err != nil { // already synced
 			return errors.Join(err, f.Close())
 		}
 	}
@@ -178,7 +178,7 @@ func (l *Log) cut() error {
 		}
 	}
 	l.file = nil
-	if err := f.Close(); err != nil { // Windows renames no file that is open
+	if err := f.Close(); err != nil { // Windows cannot rename an open file
 		return err
 	}
 	if err := atomicfile.Rename(l.unfinishedPath(), l.name(number)); err != nil {
