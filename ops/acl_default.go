@@ -13,39 +13,39 @@ import (
 
 const closeOthers hints.Hint = "{path} is open to every client: --default-acl closes only new znodes; `zooctl acl set -r {path} ENTRY` closes the others"
 
-// DefaultACL returns the ACL that a znode at path gets if it is created without one, and its missing parents
-// too. It sends requests only if the session [Conn.CopiesParentACL].
+// DefaultACL returns the ACL that a znode at path, and any missing parents, would get if created without an
+// explicit ACL. It contacts the server only if [Config.ParentACL] is set.
 func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) {
-	if err := CheckPath(path + "0"); err != nil { // it may be the prefix of a sequential znode
+	if err := CheckPath(path + "0"); err != nil { // path may be the prefix of a sequential znode
 		return nil, wrapError("create", path, err)
 	}
 	acl, err := c.newACLChoice(ctx).bySetting(ctx, addChroot(c.cfg.Chroot, path))
 	return acl, wrapError("create", path, err)
 }
 
-// CopiesParentACL returns ParentACL of the session's [Config].
+// CopiesParentACL reports whether [Config.ParentACL] is set.
 func (c *Conn) CopiesParentACL() bool { return c.cfg.ParentACL }
 
-// lacksACL reports whether op creates a znode and leaves its ACL to the session.
+// lacksACL reports whether op creates a znode without an explicit ACL.
 func lacksACL(op wire.MultiOp) bool {
 	return op.DefaultACL && isCreate(op.Op) && slices.Equal(op.Create.ACL, wire.WorldACL())
 }
 
-// aclChoice chooses the ACLs for the znodes of one transaction. Its paths include the chroot. The first rule
-// that applies decides:
+// aclResolver chooses the ACLs for the znodes that one transaction creates. Its paths include the chroot. The
+// first rule that applies wins:
 //
-//  1. Inside a recipe: the ACL of the recipe's path, unless that is open or cannot be copied.
-//  2. The session's setting: ParentACL or DefaultACL.
-//  3. All permissions for every client.
+//   - Inside a recipe, use the ACL of the recipe's path, unless that ACL is open or cannot be copied.
+//   - Use the session's ParentACL or DefaultACL setting.
+//   - Grant all permissions to every client.
 type aclChoice struct {
 	c       *Conn
-	recipe  *recipeScope // nil for other writes
-	guesses bool         // an unknown ACL counts as open until the reply says otherwise
+	recipe  *recipeScope // nil for writes outside a recipe
+	guesses bool         // assume that unknown ACLs are open, and verify them after the write
 
 	known    map[string]pathACL
-	made     map[string]bool // the znodes in known that the transaction creates
-	verify   []string        // the paths with an ACL to read behind the transaction
-	exposed  []string        // the open znodes with which a recipe begins
+	made     map[string]bool // paths in known that this transaction creates
+	verify   []string        // paths whose ACL is read right after the transaction
+	exposed  []string        // topmost znodes that a recipe creates with an open ACL
 	warnings []string
 }
 
@@ -56,8 +56,9 @@ func (c *Conn) newACLChoice(ctx context.Context) *aclChoice {
 
 func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.DefaultACL) > 0 }
 
-// mayGuess reports whether a transaction can do without the round trip for an ACL. A session without an identity
-// hardly meets a closed path at which it may write, and the znodes of a lock's queue hold nothing of value.
+// mayAssumeOpenACL reports whether a transaction may skip the round trip that reads an ACL first. An
+// unauthenticated session can rarely write below a restricted path, so the assumption is almost always right.
+// It is made only for znodes that hold nothing sensitive, such as those in a lock's queue.
 func (c *Conn) mayGuess(ctx context.Context, txn []wire.MultiOp) bool {
 	if c.hasACLSetting() || len(c.auth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
 		return false
@@ -110,7 +111,8 @@ func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 	if op.Op != wire.OpCreateContainer || isOpen(op.Create.ACL) {
 		return nil
 	}
-	// Once the servers have deleted a container, any client that may create in its parent can take its place.
+	// The servers delete empty containers. If any client may create znodes in the parent, it could then
+	// recreate this restricted znode with its own ACL. Prevent that by making the znode persistent.
 	above, err := a.lookUp(ctx, parent)
 	if above.entries == nil || WorldPerms(above.entries)&wire.PermCreate != 0 {
 		op.Op = wire.OpCreate
@@ -119,7 +121,7 @@ func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 	return err
 }
 
-// recipeACL returns the ACL for a znode of the recipe at home.
+// recipeACL returns the ACL for a znode that belongs to the recipe at recipePath.
 func (a *aclChoice) recipeACL(ctx context.Context, home, path string) ([]wire.ACL, error) {
 	found, err := a.lookUp(ctx, home)
 	switch {
@@ -171,7 +173,8 @@ func (a *aclChoice) cannotCopy(path string) error {
 	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
 }
 
-// lookUp returns the ACL of a znode. If that is not certain, it also notes the path for verification.
+// lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, lookUp adds
+// the path to a.verify.
 func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
 	if found, ok := a.known[path]; ok {
 		return found, nil
@@ -195,7 +198,7 @@ func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
 	return found, nil
 }
 
-// report gives the user the warnings about a transaction that was applied.
+// report emits the ACL warnings after the transaction has been applied.
 func (a *aclChoice) report() {
 	const use = wire.PermAll &^ wire.PermAdmin
 	for _, path := range a.exposed {
@@ -213,7 +216,7 @@ func (a *aclChoice) warn(format, path string) {
 	a.warnings = appendNew(a.warnings, fmt.Sprintf(format, a.displayPath(path)))
 }
 
-// displayPath returns a path for a message. A parent of the chroot has no other name than its own.
+// displayPath strips the chroot from a path for use in a message. Paths outside the chroot are unchanged.
 func (a *aclChoice) displayPath(path string) string {
 	if chroot := a.c.cfg.Chroot; chroot != "" && covers(chroot, path, true) {
 		return stripChroot(chroot, path)

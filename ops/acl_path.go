@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// pathACL is what a session can learn of the ACL of a znode.
+// pathACL is the ACL of a znode, as far as it is visible to the session.
 type pathACL struct {
-	entries []wire.ACL // nil if the znode is missing, or the session may not read them
+	entries []wire.ACL // nil if the znode is missing or its ACL is unreadable
 	missing bool
 	partial bool // the servers hide the entries, or a password hash in them, so they cannot be copied
 }
@@ -19,7 +19,7 @@ func (p pathACL) equal(o pathACL) bool {
 	return p.missing == o.missing && p.partial == o.partial && slices.Equal(p.entries, o.entries)
 }
 
-// isOpen reports whether an ACL is as good as none.
+// isOpen reports whether an ACL grants all permissions to every client.
 func isOpen(acl []wire.ACL) bool { return WorldPerms(acl) == wire.PermAll }
 
 // WorldPerms returns the permissions that an ACL gives to every client.
@@ -56,8 +56,8 @@ func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
 	return pathACL{entries: entries, partial: !complete}, nil
 }
 
-// withHashes puts the password hashes that servers hide from a session without ADMIN permission back into an
-// ACL, as far as known has them. A user with two hidden entries may have two passwords.
+// withHashes restores the password hashes that servers hide from a session without ADMIN permission, taking
+// them from known. It gives up if a user has several entries, because they may be for different passwords.
 func withHashes(acl, known []wire.ACL) (entries []wire.ACL, complete bool) {
 	entries = slices.Clone(acl)
 	for i, e := range acl {

@@ -27,7 +27,7 @@ func FormatPerms(perms wire.Perm) string {
 	return string(b)
 }
 
-// parsePerms reads letters of permissions, and returns 0 if s is anything else.
+// parsePerms parses permission letters. It returns 0 if s contains any other character.
 func parsePerms(s string) wire.Perm {
 	var perms wire.Perm
 letters:
@@ -43,10 +43,11 @@ letters:
 	return perms
 }
 
-// FormatACL writes an entry of an access control list: "world:anyone:cdrwa".
+// FormatACL formats an ACL entry, for example as "world:anyone:cdrwa".
 func FormatACL(e wire.ACL) string { return e.Scheme + ":" + e.ID + ":" + FormatPerms(e.Perms) }
 
-// ParseACL parses the form of [FormatACL]. An entry without permissions gets all of them.
+// ParseACL parses the output of [FormatACL]. If the permissions are omitted, the entry grants all
+// permissions.
 func ParseACL(s string) (wire.ACL, error) {
 	scheme, id, ok := strings.Cut(s, ":")
 	if !ok || scheme == "" {

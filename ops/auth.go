@@ -7,14 +7,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// AddAuth adds an identity to the session. Servers do not confirm it; a server that refuses it ends the
-// session.
+// AddAuth adds an identity to the session, without waiting for confirmation. If the server rejects the
+// identity, the session is lost.
 func (c *Conn) AddAuth(ctx context.Context, id Auth) error {
 	if err := ctx.Err(); err != nil {
 		return wrapError("auth", "", err)
 	}
 	c.mu.Lock()
-	c.cfg.Auth = append(slices.Clone(c.cfg.Auth), id) // later connections send it at their start
+	c.cfg.Auth = append(slices.Clone(c.cfg.Auth), id) // resent after every reconnect
 	c.mu.Unlock()
 	s, err := c.awaitTransport(ctx)
 	if err != nil {

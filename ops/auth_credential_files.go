@@ -18,7 +18,7 @@ import (
 type KeyStore struct {
 	File         string
 	KeyFile      string `json:",omitempty"` // the key in PEM, if it is not in File
-	Type         string `json:",omitempty"` // "" detects it
+	Type         string `json:",omitempty"` // detected automatically if empty
 	Password     string `json:",omitempty"`
 	PasswordFile string `json:",omitempty"` // if set, it is read instead of Password
 }
@@ -26,7 +26,7 @@ type KeyStore struct {
 // maxCredentialFile is the maximum size of a store or a secret, in bytes.
 const maxCredentialFile = 1 << 20
 
-// readCredentialFile refuses a pipe, which would make the connection wait.
+// readCredentialFile reads a regular file. It rejects pipes, which could block the connection attempt.
 func readCredentialFile(name string) ([]byte, error) {
 	info, err := os.Stat(name)
 	if err == nil && !info.Mode().IsRegular() {
@@ -67,7 +67,8 @@ func (k *KeyStore) read() (s keystore.Store, err error) {
 	return s, nil
 }
 
-// readRoots returns the certificates in a trust store, unless it has lost some of the previous ones by being cut off.
+// readRoots returns the certificates in a trust store. It fails if the file is truncated and lacks any of the
+// previous certificates.
 func (k *KeyStore) readRoots(previous []*x509.Certificate) ([]*x509.Certificate, error) {
 	s, err := k.read()
 	if err != nil {
@@ -90,8 +91,9 @@ func (k *KeyStore) readCertificate() (*tls.Certificate, error) {
 	return &cert, err
 }
 
-// readSecret returns the secret in a file, unless it does not look like a successor of the previous one. Servers
-// accept every digest, so a wrong one would silently be another identity.
+// readSecret rereads a secret file and checks that the content is a plausible replacement for previous.
+// Servers accept any digest credentials, so a half-written secret would silently authenticate as a different
+// identity.
 func readSecret(file string, previous []byte) ([]byte, error) {
 	data, err := readCredentialFile(file)
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// credentials are what one connection shows and trusts.
+// credentials holds the TLS settings and the secrets used for one connection.
 type credentials struct {
 	tls     *TLS
-	secrets map[string][]byte // by Auth.File
+	secrets map[string][]byte // keyed by Auth.File
 }
 
-// identities returns ids with these secrets.
+// identities returns a copy of ids in which file-based secrets are replaced by those in c.
 func (c credentials) identities(ids []Auth) []Auth {
 	ids = slices.Clone(ids)
 	for i, id := range ids {
@@ -37,16 +37,16 @@ func (c credentials) certificate() []byte {
 	return bytes.Join(c.tls.Certificate.Certificate, nil)
 }
 
-// renewal follows the files of some credentials. It outlasts a session, since a file may be half-written just when
-// the next one is opened.
+// credentialReloader rereads credential files for each connection, so that they can be rotated. It outlives a
+// session, because a file may be half-written at the moment the next session is opened.
 type renewal struct {
 	mu       sync.Mutex
 	readable credentials       // the last good content of each file
-	accepted credentials       // those of the last connection
-	problems map[string]string // by file: the last one that was reported
+	accepted credentials       // used by the last successful connection
+	problems map[string]string // last problem reported for each file
 }
 
-// renewals has a *renewal for each hash of the names and the first content of files.
+// reloaders caches *credentialReloader values, keyed by a hash of the file names and their initial content.
 var renewals sync.Map
 
 func renewalOf(secure *TLS, ids []Auth) *renewal {
@@ -75,8 +75,8 @@ func renewalOf(secure *TLS, ids []Auth) *renewal {
 
 func (t *TLS) hasFiles() bool { return t != nil && (t.RootsFrom != nil || t.CertificateFrom != nil) }
 
-// read returns the present content of the files, or the last good one of a file that cannot be used. It calls warn,
-// which may be nil, once for each problem.
+// read rereads the files. For an unusable file it keeps the last good content. It calls warn, which may be
+// nil, once for each problem.
 func (r *renewal) read(warn func(string)) credentials {
 	r.mu.Lock()
 	c := credentials{r.readable.tls, maps.Clone(r.readable.secrets)}
@@ -105,7 +105,7 @@ func (r *renewal) read(warn func(string)) credentials {
 	return c
 }
 
-// isUsable reports whether err is nil, and else warns unless that was done for the same error.
+// isUsable reports whether err is nil. It warns about err unless that would repeat the file's last warning.
 func (r *renewal) isUsable(file string, err error, what string, warn func(string)) bool {
 	if warn == nil {
 		return err == nil
@@ -137,8 +137,8 @@ func (r *renewal) lastAccepted() credentials {
 	return r.accepted
 }
 
-// fallback returns the credentials that have worked last, if a server has refused newer ones with err. The trusted
-// certificates stay those of refused: an issuer that was removed from them must not come back.
+// fallback returns the last accepted credentials if err shows that a server rejected newer ones. It never
+// rolls back the trusted certificates, because a removed issuer must not be trusted again.
 func (r *renewal) fallback(refused credentials, err error) (old credentials, found bool) {
 	old = r.lastAccepted()
 	switch {
@@ -152,7 +152,8 @@ func (r *renewal) fallback(refused credentials, err error) (old credentials, fou
 	return old, false
 }
 
-// refusesCertificate reports whether err may be the refusal of the client's certificate. Some servers send no alert.
+// isClientCertRejection reports whether err may mean that the server rejected the client certificate. Some
+// servers close the connection without a TLS alert.
 func refusesCertificate(err error) bool {
 	return errors.Is(err, errClientCertificate) || errors.Is(err, errHandshake)
 }
@@ -161,7 +162,7 @@ func hasEnded(cert *tls.Certificate) bool {
 	return cert != nil && cert.Leaf != nil && time.Now().After(cert.Leaf.NotAfter)
 }
 
-// blame names the file that is the likely cause of err.
+// annotateError adds the name of the credential file that probably caused err.
 func (c credentials) blame(err error) error {
 	if c.tls == nil {
 		return err

@@ -19,7 +19,7 @@ func (c *Conn) Identities() []wire.ACL {
 }
 
 // IsReserved reports whether a znode belongs to the servers: /zookeeper and everything below it, and on
-// ClickHouse Keeper also /keeper. The first question about /keeper may cost a round trip.
+// ClickHouse Keeper also /keeper. The first call for a path in /keeper may take a round trip.
 func (c *Conn) IsReserved(path string) bool {
 	full := addChroot(c.cfg.Chroot, path)
 	if !covers(keeperRoot, full, true) {

@@ -16,14 +16,14 @@ import (
 // Kerberos describes a login with SASL GSSAPI. It holds no secret, only the names of files, which are read
 // again for each new ticket. The zero value logs in with the user's ticket cache.
 type Kerberos struct {
-	Keytab     string `json:",omitempty"` // file of the client's keys; "" uses the ticket cache
+	Keytab     string `json:",omitempty"` // keytab file; if empty, the ticket cache is used
 	CacheFirst bool   `json:",omitempty"` // use Keytab only if the ticket cache has no valid ticket
-	Cache      string `json:",omitempty"` // the ticket cache, as KRB5CCNAME names it; "" is the user's
-	Principal  string `json:",omitempty"` // of the client; "" is that of the cache, or the first of the keytab
-	Config     string `json:",omitempty"` // krb5.conf, as KRB5_CONFIG names it; "" is the system's
+	Cache      string `json:",omitempty"` // ticket cache in KRB5CCNAME syntax; defaults to the user's
+	Principal  string `json:",omitempty"` // client principal; defaults to the cache's, or the first in the keytab
+	Config     string `json:",omitempty"` // krb5.conf in KRB5_CONFIG syntax; defaults to the system's
 
-	// Service is the name of the servers' service, to which the host of each server is added, or a whole
-	// principal NAME/HOST[@REALM], in which _HOST stands for that host. "" is "zookeeper".
+	// Service is either a service name, to which each server's host name is appended, or a full principal
+	// NAME/HOST[@REALM], in which _HOST stands for that host name. The default is "zookeeper".
 	Service string `json:",omitempty"`
 	// ServerRealm is the realm of the servers; "" takes it from Service, from krb5.conf, or from the client.
 	ServerRealm string `json:",omitempty"`
@@ -32,10 +32,12 @@ type Kerberos struct {
 	Canonicalize *bool `json:",omitempty"`
 }
 
-// keytabs has a *kerberos.LastKeytab for each weak pointer to settings, while these exist.
+// keytabs maps a weak pointer to a Kerberos value to its *kerberos.LastKeytab. The entry is removed when the
+// value is garbage collected.
 var keytabs sync.Map
 
-// client returns the client for a new session. The sessions with one k share the last good content of the keytab.
+// client returns a Kerberos client for a new session. Sessions that use the same k share the last good
+// content of the keytab.
 func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 	if k == nil {
 		return nil
@@ -52,8 +54,8 @@ func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 
 var errTwoSASL = errors.New("a session has one SASL identity: give Kerberos or a SASL password")
 
-// fetchTicket gets the ticket for the server of an attempt, within limit. That precedes the connect request, so that
-// a slow KDC does not keep a session at a server that cannot use it.
+// fetchTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
+// connect request, so that the session is not stuck, unauthenticated, on a server while the KDC is slow.
 func (a *attempt) fetchTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
 	if client == nil {
 		return nil
@@ -93,7 +95,7 @@ func isKerberos(err error) bool {
 	return ok
 }
 
-// renewTickets keeps tickets for all servers until the session ends.
+// renewTickets keeps the service tickets for all servers valid for the lifetime of the session.
 func (c *Conn) renewTickets() {
 	var hosts []string
 	for _, server := range c.cfg.Servers {
@@ -107,6 +109,6 @@ func (c *Conn) renewTickets() {
 }
 
 func hostOf(server string) string {
-	host, _, _ := net.SplitHostPort(server) // "" for what cannot be dialled either
+	host, _, _ := net.SplitHostPort(server) // a malformed address yields "", and cannot be dialled anyway
 	return host
 }

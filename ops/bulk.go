@@ -11,22 +11,23 @@ import (
 // Want selects what ReadAll reads of each znode.
 type Want struct {
 	Stat     bool
-	Data     bool // with the Stat
-	Children bool // names, in no order
+	Data     bool // implies Stat
+	Children bool // child names, unsorted
 
 	HideKeepers bool // as in [ScanOptions]; only for [Conn.ReadAll]
 }
 
-// Found is what ReadAll has found of a znode.
+// Found is the result of reading one znode with [Conn.ReadAll].
 type Found struct {
 	Stat     Stat
 	Data     []byte
 	Children []string
-	Err      error // why there is nothing: ErrNoNode or ErrNoAuth
+	Err      error // ErrNoNode or ErrNoAuth if the znode could not be read
 }
 
-// ReadAll reads many znodes and returns the results in the order of paths. It waits for about 16 MiB of replies
-// at most, judged by a random sample of the values. A znode that does not exist or may not be read does not end it.
+// ReadAll reads many znodes and returns the results in the order of paths. It keeps at most about 16 MiB of
+// replies in flight, estimating their size from a random sample. A missing or unreadable znode is reported in
+// [Found.Err] and does not fail the call.
 func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found, error) {
 	r := reader{c: c}
 	return readPaced(ctx, paths, func(some []*Visit) error {
@@ -37,7 +38,7 @@ func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found,
 	})
 }
 
-// readPaced lets read fill the znodes at paths, at the rate in ctx.
+// readPaced calls read for successive chunks of paths, observing the rate limit in ctx.
 func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) ([]Found, error) {
 	all, err := visitsOf("read", paths)
 	if err != nil {
@@ -87,11 +88,11 @@ func filter(all []*Visit, keep func(*Visit) bool) []*Visit {
 // reader chooses the requests that read many znodes.
 type reader struct {
 	c      *Conn
-	pinned *zkTransport // if set, the only connection to use; its loss is ErrMissed
+	pinned *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost
 	watch  bool         // each read sets a one-time watch
 }
 
-// read adds what is wanted to the results.
+// read fills in the fields that want selects.
 func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 	var reads []wire.Op
 	switch {
@@ -117,8 +118,9 @@ func (r reader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) er
 	return p.run(ctx)
 }
 
-// A pass begins with few values of unknown size, and takes a round trip to double their number. From a distant
-// server, it is faster to ask for the sizes first, unless there are few values or very many.
+// While value sizes are unknown, a readPass starts with few requests and doubles their number each round
+// trip. On a high-latency link it is faster to fetch the sizes first, unless there are very few or very many
+// values.
 const (
 	distantRoundTrip = 2 * time.Millisecond
 	fewValues        = 32

@@ -9,15 +9,15 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// replyBudget limits the bytes of the replies that the bulk reads of one session wait for. A server builds each
-// reply in its heap, and has no limit of its own. A single znode that exceeds the budget is read alone.
+// replyBudget limits the reply bytes in flight for the bulk reads of one session. A server builds each reply
+// on its heap and enforces no limit itself. A znode that exceeds the budget is read on its own.
 const replyBudget = 16 << 20
 
-// After bulk reads have lost a connection, they may have been too much for the server. The next server gets one
-// batch at a time, and each lost connection divides the size of batches again.
+// A connection loss during a bulk read may mean that the read overloaded the server. For a while afterwards,
+// only one batch is sent at a time, and each connection loss shrinks the batches further.
 const (
 	cutDivisor  = 4
-	cautionTime = time.Minute // after the last lost connection
+	cautionTime = time.Minute // how long batches stay small after the last connection loss
 )
 
 // readBudget shares replyBudget among the bulk reads of a session.
@@ -29,7 +29,7 @@ type readBudget struct {
 	divisor int
 	until   time.Time // when divisor no longer applies
 	lastCut *zkTransport
-	value   int // the size to expect of an unknown value
+	value   int // assumed size of a value that has not been read
 }
 
 func newReadBudget(maxBuffer int) *readBudget {
@@ -57,7 +57,7 @@ func (b *readBudget) batchDivisor() int {
 	return b.divisor
 }
 
-// noteCut records that a batch has lost the connection s.
+// recordDisconnect shrinks the batch size because connection s was lost during a batch.
 func (b *readBudget) noteCut(s *zkTransport) {
 	divisor := min(b.batchDivisor()*cutDivisor, maxInFrame)
 	b.mu.Lock()
@@ -69,7 +69,7 @@ func (b *readBudget) noteCut(s *zkTransport) {
 	}
 }
 
-// valueBytes returns the size to expect of an unknown value: the largest that is possible.
+// valueBytes returns the worst-case size of a value that has not been read.
 func (b *readBudget) valueBytes() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -14,27 +14,27 @@ import (
 
 // The limits of the transactions that delete many znodes.
 const (
-	deleteZnodes = 500 // in a transaction
-	deleteFrames = 6   // pending requests
+	deleteZnodes = 500 // maximum znodes per transaction
+	deleteFrames = 6   // maximum transactions in flight
 )
 
-// lastReply limits the wait for pending deletions after ctx has ended.
+// deleteGracePeriod limits the wait for in-flight deletions after the context is cancelled.
 const lastReply = time.Second
 
 // deleteTarget is a znode to delete.
 type deleteTarget struct {
 	path    string
 	version int32
-	czxid   int64 // delete only the znode that this transaction created; 0 is any
+	czxid   int64 // if not 0, delete the znode only if it still has this czxid
 	listErr error // why its children could not be read
 }
 
-// deletion deletes many znodes with several pending transactions. Servers apply the requests of a connection
-// in order, so parents can follow their children before the answers have come.
+// bulkDeleter deletes many znodes with pipelined transactions. Servers apply the requests of a connection in
+// order, so a parent's deletion can be sent before its children's deletions are acknowledged.
 type deletion struct {
 	c       *Conn
 	opts    RemoveOptions
-	request context.Context // for the requests; it outlives ctx, so that the count is right
+	request context.Context // outlives the caller's context, so that in-flight deletions are counted
 	cancel  context.CancelFunc
 	began   time.Time
 
@@ -47,7 +47,7 @@ type deletion struct {
 	lostConnections int // lost connections since a znode was last deleted
 }
 
-// transaction is a pending request.
+// deleteBatch is a delete transaction that is waiting for its reply.
 type transaction struct {
 	victims []deleteTarget
 	ops     []wire.MultiOp
@@ -62,8 +62,8 @@ func (c *Conn) newDeletion(ctx context.Context, opts RemoveOptions) *deletion {
 
 func (d *deletion) close() { d.cancel() }
 
-// deleteAll deletes znodes in their order. removed and kept have the results. It checks ctx between
-// transactions.
+// deleteAll deletes znodes in the given order and records the results in d.removed and d.undeleted. It checks
+// ctx between transactions.
 func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[deleteTarget, error]) error {
 	if d.c.cfg.ReadOnly && dryrun.From(ctx) == nil {
 		return wrapError("rm", "", ErrReadOnly)
@@ -74,7 +74,7 @@ func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[deleteTarget
 		err = d.receive(ctx)
 	}
 	stopped, stop := context.WithCancel(ctx)
-	stop() // after a failure, pending transactions are counted but not repeated
+	stop() // after a failure, in-flight transactions are counted but not retried
 	for len(d.sent) > 0 {
 		if failed := d.receive(stopped); errors.Is(failed, ErrOutcomeUnknown) {
 			err = failed
@@ -144,7 +144,7 @@ func (d *deletion) send(ctx context.Context) error {
 	return nil
 }
 
-// waitForRate pauses to keep the rate in the options.
+// waitForRate sleeps until the rate limit allows n more deletions.
 func (d *deletion) waitForRate(ctx context.Context, n int) error {
 	if d.opts.Rate > 0 {
 		due := time.Duration(float64(d.removed+d.underWay()+n) / float64(d.opts.Rate) * float64(time.Second))
@@ -161,8 +161,8 @@ func (d *deletion) underWay() int {
 	return n
 }
 
-// receive waits for the answer to the oldest transaction. If it was refused, the znodes are deleted one by
-// one. If the connection was lost, it first reads which of them still exist.
+// receive waits for the reply to the oldest transaction. If the transaction failed, receive deletes its
+// znodes individually. If the outcome is unknown, it first checks which of them still exist.
 func (d *deletion) receive(ctx context.Context) error {
 	t := d.sent[0]
 	d.sent = d.sent[1:]
@@ -186,7 +186,7 @@ func (d *deletion) receive(ctx context.Context) error {
 	case d.c.Err() != nil, errors.Is(err, ErrFenced), Transient(err):
 		return wrapError("rm", t.victims[0].path, err)
 	}
-	return d.deleteSingly(ctx, t.victims) // one znode has caused the refusal
+	return d.deleteSingly(ctx, t.victims) // a single znode can fail the whole transaction
 }
 
 func (d *deletion) countRemoved(n int) {
@@ -203,7 +203,7 @@ func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
 	if d.lostConnections > removeTries {
 		return nil, wrapError("rm", victims[0].path, ErrOutcomeUnknown)
 	}
-	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10) // the servers may have a lower jute.maxbuffer, and close the connection for that
+	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10) // the request may have exceeded the servers' jute.maxbuffer
 	paths := make([]string, len(victims))
 	for i, v := range victims {
 		paths[i] = v.path
@@ -223,7 +223,7 @@ func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
 		case errors.Is(f.Err, ErrNoNode):
 			gone++
 		case v.czxid != 0 && f.Err == nil && f.Stat.Czxid != v.czxid:
-			d.recordFailure(v, ErrBadVersion) // another client has created a new one
+			d.recordFailure(v, ErrBadVersion) // another client has recreated the znode
 		default:
 			left = append(left, v)
 		}
@@ -234,7 +234,7 @@ func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
 	return left, nil
 }
 
-// deleteSingly deletes znodes with one request each, many pending at once.
+// deleteSingly deletes znodes with one pipelined request each.
 func (d *deletion) deleteSingly(ctx context.Context, victims []deleteTarget) error {
 	var tries retryBudget
 	for len(victims) > 0 {
@@ -256,7 +256,7 @@ func (d *deletion) deleteSingly(ctx context.Context, victims []deleteTarget) err
 	return nil
 }
 
-// tryEach sends one request for each znode. It returns the znodes that need another one, and the reason.
+// tryEach sends one delete request per znode. It returns the znodes to retry, and the reason.
 func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason error) {
 	s, err := d.c.awaitTransport(d.request)
 	if err != nil {
@@ -271,13 +271,13 @@ func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason 
 	calls := s.send(d.request, requests...)
 	for i, v := range victims {
 		_, err := calls[i].receive(d.request)
-		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // a subtree has its keepers among the victims
+		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // a recursive delete already includes placeholders
 			err = d.c.deleteWithKeeper(d.request, v.path, v.version)
 		}
 		switch {
 		case errors.Is(err, ErrOutcomeUnknown):
 			left, reason = append(left, v), err
-		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may be among those left
+		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
 			left, reason = append(left, v), cmp.Or(reason, err)
 		default:
 			failed = cmp.Or(failed, d.recordOutcome(v, err))
@@ -286,7 +286,8 @@ func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason 
 	return left, cmp.Or(failed, reason)
 }
 
-// recordOutcome records the outcome of one deletion. It returns errors that do not concern this znode only.
+// recordOutcome records the outcome of one deletion. It returns an error only if the failure is not specific
+// to this znode.
 func (d *deletion) recordOutcome(v deleteTarget, err error) error {
 	switch {
 	case err == nil:

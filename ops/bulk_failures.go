@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Failures lists the znodes that could not be read. All other znodes were read.
+// Failures lists the znodes for which a bulk operation failed. It succeeded for all other znodes.
 type Failures []*Error
 
 func (f Failures) Error() string {
@@ -26,8 +26,8 @@ func (f Failures) Unwrap() []error {
 	return all
 }
 
-// Add appends err to f if it concerns one znode, which does not exist or may not be read, so that the caller
-// can continue. It returns every other error.
+// Add appends err to f and returns nil if err is specific to one znode, such as [ErrNoNode] or [ErrNoAuth].
+// It returns any other error unchanged.
 func (f *Failures) Add(err error) error {
 	refusal, ok := errors.AsType[*Error](err)
 	if !ok || !aboutZnode(refusal.Err) {

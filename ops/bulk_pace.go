@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// Pace makes bulk reads gentler than they are by default.
+// Pace is a rate limit for bulk reads. See [WithPace].
 type Pace struct {
 	// Rate is the maximum number of znodes per second; 0 is no limit.
 	Rate int
@@ -21,18 +21,18 @@ type Pace struct {
 
 type paceKey struct{}
 
-// WithPace returns a context for [Conn.Scan], [Conn.ReadAll] and [Tail.Read], and for all functions that use
-// them. All calls with this context share the rate.
+// WithPace returns a context that limits the rate of [Conn.Scan], [Conn.ReadAll], [Tail.Read] and all
+// functions built on them. All calls with this context share the limit.
 func WithPace(ctx context.Context, pace Pace) context.Context {
 	return context.WithValue(ctx, paceKey{}, &pacer{Pace: pace})
 }
 
-// pacer keeps the rate of a Pace.
+// pacer enforces the rate limit of a Pace.
 type pacer struct {
 	Pace
 
 	mu  sync.Mutex
-	due time.Time // of the next step
+	due time.Time // when the next step may start
 }
 
 func pacerOf(ctx context.Context) *pacer {
@@ -50,7 +50,7 @@ func (p *pacer) step() int {
 	return max(1, p.Rate/10) // ten steps per second are smooth enough
 }
 
-// wait returns when n more znodes may be read. Idle time is not made up for.
+// wait blocks until n more znodes may be read. Idle time does not earn a burst.
 func (p *pacer) wait(ctx context.Context, n int) error {
 	if p.Rate <= 0 {
 		return nil

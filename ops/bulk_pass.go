@@ -10,30 +10,30 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The limits of the batches of a pass. A batch is one multiRead, or single requests in one write.
+// Batch limits for a readPass. A batch is either one multiRead or several requests in one socket write.
 const (
 	batchesInFlight = 4
-	batchReplyBytes = replyBudget / 2 // at worst: the server works on one batch while the client reads another
-	likelyBytes     = 1 << 20         // of the replies to a batch: a server needs several times their size to build them
+	batchReplyBytes = replyBudget / 2 // worst case; the server builds one batch while the client reads another
+	likelyBytes     = 1 << 20         // expected reply bytes per batch; a server needs several times as much memory
 	maxInFrame      = 250             // znodes in a multiRead
-	maxInWrite      = 100             // single requests: at 500 pending ones, a follower of three stops reading from all clients
+	maxInWrite      = 100             // separate requests; with 500 pending, a follower in a three-server ensemble stops reading from all clients
 )
 
-// Lists of children and ACLs have no useful maximum size. A pass expects large ones at first, and smaller ones
-// as its sample grows.
+// Child lists and ACLs have no useful maximum size. A readPass starts with a pessimistic size estimate and
+// lowers it as results arrive.
 const (
 	firstGuess = 1 << 20
 	leastGuess = replyBudget / (batchesInFlight * maxInFrame)
-	doubtBytes = replyBudget / 4 // added to the sample: at most four results are pending for each that has come
-	nameBytes  = 1 << 10         // expected for each child, if the Stat gives their number
+	doubtBytes = replyBudget / 4 // added to the sample; allows at most four pending results per result received
+	nameBytes  = 1 << 10         // assumed per child when the Stat gives the child count
 	statBytes  = 100             // a Stat with its headers
 )
 
-// readPass sends the same reads for many znodes, within the budget of the session.
+// readPass sends the same read operations for many znodes, within the session's reply budget.
 type readPass struct {
 	reader
 	reads     []wire.Op
-	byteLimit int // bytes after which the remaining znodes stay unread; 0 is no limit
+	byteLimit int // stop reading after this many bytes; 0 means no limit
 
 	mu                    sync.Mutex
 	unread                []*Visit
@@ -41,7 +41,7 @@ type readPass struct {
 	reservedBytes         int  // bytes to reserve for a result without a maximum size
 	typicalBytes          int  // likely bytes of a result of unknown size
 	received              int  // bytes
-	sampled, sampledBytes int  // the results so far, and the bytes of their lists
+	sampled, sampledBytes int  // number of results so far, and the size of their child lists and ACLs
 	shuffled              bool // the znodes are in random order, so the values so far are a sample of the rest
 	values                valueSample
 }
@@ -66,7 +66,7 @@ func (p *readPass) run(ctx context.Context) error {
 	work := func(batch []*Visit) {
 		for ; len(batch) > 0; batch = p.nextBatch() {
 			if err := p.readBatch(ctx, batch); err != nil {
-				cancel(err) // the first one stays
+				cancel(err) // the first error wins
 				return
 			}
 		}
@@ -89,8 +89,9 @@ func (p *readPass) prepare(random func() uint64) {
 	}
 }
 
-// isOneOfMany reports whether the session reads many znodes, at once or in turn. A server keeps the replies to the
-// last 400 getData requests in its heap, but none of a multiRead.
+// isPartOfBulkRead reports whether the session is reading many znodes, in this pass or in successive ones. If
+// so, multiRead is preferable: a server caches its last 400 getData replies on the heap, but no multiRead
+// replies.
 func (p *readPass) isOneOfMany() bool {
 	if len(p.unread) != 1 {
 		return len(p.unread) > 1
@@ -98,12 +99,12 @@ func (p *readPass) isOneOfMany() bool {
 	return p.pinned == nil && p.reads[0] == wire.OpGetData && p.c.budget.readValue.Swap(true)
 }
 
-// knowsSize reports whether the size of the replies about v is known beforehand.
+// knowsSize reports whether the reply size for v is known in advance.
 func (p *readPass) knowsSize(v *Visit) bool {
 	return p.reads[0] == wire.OpExists || (p.reads[0] != wire.OpGetACL && v.hasStat())
 }
 
-// nextBatch returns the next batch, or none at the end.
+// nextBatch returns the next batch, which is empty when the pass is finished.
 func (p *readPass) nextBatch() []*Visit {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -116,8 +117,8 @@ func (p *readPass) nextBatch() []*Visit {
 	return batch
 }
 
-// batchSize returns how many of the znodes make a batch, at least one, and the expected size of their replies. The
-// caller holds mu.
+// batchSize returns how many of the znodes fit in one batch (at least one) and their expected reply size. The
+// caller must hold p.mu.
 func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	most := maxInWrite / len(p.reads)
 	if p.multi {
@@ -128,7 +129,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 		value, limit = estimate, replyBudget/batchesInFlight // a wrong estimate is spread over several replies
 	}
 	caution := p.c.budget.batchDivisor()
-	room := p.c.batchBytes() // in the request
+	room := p.c.batchBytes() // bytes left in the request
 	likely := 0
 	for _, v := range some {
 		const overhead = 14 // bytes of a read, besides the path
@@ -148,7 +149,8 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	return n, size
 }
 
-// expectedBytes returns the size to reserve for the replies about one znode. value is that of an unknown value.
+// expectedBytes returns the reply bytes to reserve for one znode. value is the size to assume for unknown
+// data.
 func (p *readPass) expectedBytes(v *Visit, value int) int {
 	size := 0
 	known := v.hasStat()
@@ -172,7 +174,7 @@ func (p *readPass) expectedBytes(v *Visit, value int) int {
 // listBytes returns the size to reserve for the list of children of a znode.
 func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/nameBytes) * nameBytes }
 
-// readBatch reads znodes. It asks again for those that get no answer, in smaller parts.
+// readBatch reads a batch of znodes, and retries unanswered reads in smaller batches.
 func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	var tries retryBudget
 	most := len(batch)
@@ -180,7 +182,7 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	for len(batch) > 0 {
 		p.mu.Lock()
 		n, size := p.batchSize(batch[:min(most, len(batch))])
-		multi := p.multi && (n > 1 || !failed) // servers cache the replies to single reads, which doubles large values
+		multi := p.multi && (n > 1 || !failed) // servers cache single-read replies, which doubles the memory for large values
 		p.mu.Unlock()
 		first := batch[0].Path
 		left, err := p.exchange(ctx, batch[:n], size, multi)
@@ -210,7 +212,7 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	return nil
 }
 
-// exchange asks for znodes once. It returns those without an answer, and the reason.
+// exchange makes one attempt to read a batch. It returns the znodes that got no reply, and the reason.
 func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
 	caution := p.c.budget.batchDivisor()
 	release, err := p.c.budget.reserve(ctx, size)
@@ -241,7 +243,8 @@ func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi
 	return left, err
 }
 
-// updateEstimates adjusts the expected sizes to the results of a batch, of which so many have come.
+// updateEstimates refines the size estimates after a batch. answered is the number of znodes that got a
+// reply.
 func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 	var lists, values, largest int
 	for _, v := range batch {

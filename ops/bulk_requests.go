@@ -35,13 +35,13 @@ func (r *multiRead) Append(b []byte) []byte {
 	return wire.AppendMultiHeader(b, wire.OpError, true, -1)
 }
 
-// unanswered collects the znodes of a batch that have got no answer.
+// unanswered collects the znodes of a batch whose reads did not complete.
 type unanswered struct {
 	znodes []*Visit
-	err    error // the gravest reason
+	err    error // a non-retryable error takes precedence
 }
 
-// add stores an error that is about the znode in its result, and collects every other error.
+// add stores a znode-specific error in v. For any other error, it records v as unanswered.
 func (u *unanswered) add(v *Visit, err error) {
 	switch {
 	case err == nil:
@@ -84,20 +84,20 @@ func (p *readPass) askTogether(ctx context.Context, s *zkTransport, batch []*Vis
 	return left.znodes, left.err
 }
 
-// askSingly reads znodes with a request for each read, all in one write.
+// readPipelined sends a separate request for each read, all in one socket write.
 func (p *readPass) askSingly(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
 	requests := make([]request, 0, len(batch)*len(p.reads))
 	for _, v := range batch {
 		for _, op := range p.reads {
 			if op == wire.OpGetChildren {
-				op = wire.OpGetChildren2 // its Stat matches the names
+				op = wire.OpGetChildren2 // returns a Stat that is consistent with the names
 			}
 			requests = append(requests, p.c.readRequest(op, v.Path, p.watch))
 		}
 	}
 	calls := s.send(ctx, requests...)
 	replies := make([]outcome, len(calls))
-	for i := range slices.Backward(replies) { // after the last reply all have come, so this wakes up only once
+	for i := range slices.Backward(replies) { // replies arrive in order, so waiting for the last one first blocks only once
 		replies[i].body, replies[i].err = calls[i].receive(ctx)
 	}
 	var left unanswered
@@ -141,8 +141,8 @@ func (v *Visit) store(op wire.Op, body []byte) error {
 	return d.Err()
 }
 
-// storeChildren adds the children to a result. The rest of its Stat must still describe the data and the ACL that
-// were read.
+// storeChildren adds a child list to a result. If the result already has a Stat for this znode, only the
+// child-related fields are updated, so that the Stat still matches the data and ACL read earlier.
 func (f *Found) storeChildren(names []string, s Stat) {
 	f.Children = names
 	if !f.hasStat() || f.Stat.Czxid != s.Czxid {

@@ -2,19 +2,20 @@ package ops
 
 import "math/bits"
 
-// ZooKeeper cannot send many values together with a limit on their size, and asking for each size costs a server
-// fifteen times as much as reading a small value. So a pass reads in random order, and treats the values that have
-// come as a sample of the rest.
+// ZooKeeper cannot limit the size of a multiRead reply, and fetching each size first costs a server fifteen
+// times as much as reading a small value. A readPass therefore reads in random order and treats the values
+// received so far as a sample of the rest.
 //
-// It has no more values pending than have come. A large value is therefore at least as likely to be in the sample
-// as to be pending, and m large ones are pending before any was seen with a probability of at most 2^-m, for every
-// tree. TestSampleKeepsPendingValuesWithinTheBudget checks the whole rule.
+// After its first requests, a pass never has more values in flight than it has received. A large value is
+// thus at least as likely to be in the sample as in flight. For any tree, the probability that m large values
+// are in flight before one has been seen is at most 2^-m. TestSampleKeepsPendingValuesWithinTheBudget checks
+// this rule.
 const (
-	unseenValues = 16 // of the largest size, which are added to the sample
-	sampleFactor = 4  // on the bytes of the sample: at its mean size, pending values fill a quarter of the budget
+	unseenValues = 16 // imaginary maximum-size values added to the sample
+	sampleFactor = 4  // safety factor: in-flight values of mean size fill a quarter of the budget
 )
 
-// valueSample is the values that a pass has read.
+// valueSample is the number and total size of the values read so far.
 type valueSample struct{ count, bytes int }
 
 // reserve returns the bytes to reserve for a value of unknown size. largest is the greatest possible size.
@@ -26,9 +27,10 @@ func (s valueSample) reserve(largest int) int {
 	return int(min(max(estimate, leastGuess), int64(largest)))
 }
 
-// sampleOrder returns znodes in a random order in which every beginning is spread evenly over all: the first two
-// are from different halves, the first four from different quarters, and so on. The spread finds large neighbours
-// early, and chance finds large znodes that recur at regular distances.
+// sampleOrder shuffles znodes for stratified sampling. Every prefix of the result is spread evenly over the
+// input: the first two znodes come from different halves, the first four from different quarters, and so on.
+// The even spread finds clusters of large znodes early, and the randomness finds large znodes that recur at
+// regular intervals.
 func sampleOrder(all []*Visit, random func() uint64) []*Visit {
 	width := bits.Len(uint(len(all) - 1))
 	size := uint(1) << width

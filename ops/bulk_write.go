@@ -23,8 +23,8 @@ func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
 	return batches
 }
 
-// BatchLength returns how many of the first groups of writes are one batch, by the rule of [Conn.Batches]. It divides no
-// group, and counts the ACLs that the znodes get from the recipe.
+// BatchLength returns how many leading groups fit in one batch of the size that [Conn.Batches] uses. It never
+// splits a group, and it accounts for the ACLs that new znodes inherit from the recipe.
 func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
 	if len(groups) <= 1 {
 		return len(groups)
@@ -36,13 +36,14 @@ func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
 			if filled, err := choice.fill(ctx, group); err == nil {
 				return filled
 			}
-			choice = nil // the write reports the failure
+			choice = nil // the error is reported later, by the write itself
 		}
 		return group
 	})
 }
 
-// batchLength returns how many of n groups of writes fit into a batch, and at least 1. Their paths have the chroot.
+// batchLength returns how many of n groups of writes fit in one batch (at least one). The paths include the
+// chroot.
 func (c *Conn) batchLength(n int, group func(int) []wire.MultiOp) int {
 	bytes := 0
 	for i := range n {
@@ -70,8 +71,8 @@ func writeBytes(w wire.MultiOp) int {
 }
 
 // Commit applies a batch of writes atomically. It sends a single set or persistent create as a plain request,
-// because the largest values do not fit into a multi. A value that fits into a set, but not beside its ACL, takes
-// two requests, between which the znode is empty.
+// because the largest values do not fit in a multi. If a value and its ACL together are too large for a
+// create, Commit creates an empty znode and then sets the value. That case is not atomic.
 func (c *Conn) Commit(ctx context.Context, batch []wire.MultiOp) (err error) {
 	if len(batch) == 0 {
 		return nil
@@ -100,7 +101,7 @@ func (c *Conn) createThenSet(ctx context.Context, path string, data []byte, opts
 	}
 	_, err := c.Set(ctx, path, data, 0)
 	if errors.Is(err, ErrTooLarge) || errors.Is(err, ErrNoAuth) {
-		_ = c.Delete(ctx, path, 0) // the refusal is the error to report
+		_ = c.Delete(ctx, path, 0) // best effort; report the error from Set
 	}
 	return err
 }

@@ -33,7 +33,7 @@ const (
 type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
-	File   string `json:",omitempty"` // if set, where Data has come from; each connection reads it again
+	File   string `json:",omitempty"` // optional source file of Data, reread for each connection
 }
 
 func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
@@ -41,44 +41,45 @@ func (id Auth) isSASL() bool { return id.Scheme == SchemeSASL }
 // Config describes the ensemble and the session.
 type Config struct {
 	Servers        []string // host:port
-	Chroot         string   // a path; "" and "/" are none
+	Chroot         string   // "" and "/" mean no chroot
 	Auth           []Auth
-	Kerberos       *Kerberos     // nil: no login with Kerberos
-	TLS            *TLS          // nil: connections are not encrypted
-	SessionTimeout time.Duration // requested; the servers may grant another
-	ConnectTimeout time.Duration // limit for the search for a server, at the start and after each loss of the connection, and for repeating a throttled request
-	StartTimeout   time.Duration // if longer, the limit for Dial, which then also waits for servers that refuse connections because they are starting
-	Starting       func(error)   // called once if Dial waits for servers that are starting, with the reason why none can be used
-	NoServer       func(error)   // called again and again, with the reason, once no server could be used for two seconds; then with nil when one can. During Dial, only if Starting is set
-	ReadOnly       bool          // refuse writes without sending them; if no other server is left, Dial takes one in read-only mode
-	Name           string        // of the ensemble, for messages
-	Trace          io.Writer     // gets a line for each request, with operation, path, time and outcome, but without values
-	Seen           int64         // use only servers that have applied this transaction; 0 is any
-	MaxBuffer      int           // the servers' jute.maxbuffer, in bytes; 0 is [MaxRequest]
-	DefaultACL     []wire.ACL    // of znodes that are created without an ACL; nil gives every client all permissions
-	ParentACL      bool          // such znodes get the ACL of their parent instead
+	Kerberos       *Kerberos     // nil disables Kerberos
+	TLS            *TLS          // nil disables TLS
+	SessionTimeout time.Duration // requested timeout; the servers may grant a different one
+	ConnectTimeout time.Duration // limits the wait for a server, initially and on each reconnect, and retries of a throttled request
+	StartTimeout   time.Duration // if set, Dial also waits for servers that are still starting, for the longer of this and ConnectTimeout
+	Starting       func(error)   // called once, with the connection error, if Dial waits for servers that are starting
+	NoServer       func(error)   // called repeatedly with the cause after two seconds without a server, and with nil on recovery; during Dial, only if Starting is set
+	ReadOnly       bool          // reject writes locally, and let Dial fall back to a server in read-only mode
+	Name           string        // ensemble name for use in messages
+	Trace          io.Writer     // receives a line per request: operation, path, duration and outcome, but no values
+	Seen           int64         // if not 0, use only servers that have applied this zxid
+	MaxBuffer      int           // the servers' jute.maxbuffer in bytes; defaults to [MaxRequest]
+	DefaultACL     []wire.ACL    // for znodes created without an ACL; nil gives every client all permissions
+	ParentACL      bool          // copy the parent's ACL instead of using DefaultACL
 
-	// OnMessage, if set, gets warnings about the ACLs of new znodes and about Kerberos tickets, from any
-	// goroutine. The same one may come again.
+	// OnMessage, if set, receives warnings, for example about the ACLs of new znodes or about Kerberos
+	// tickets. It may be called from any goroutine, and more than once with the same warning.
 	OnMessage func(string)
 	// Deprecated: use OnMessage.
 	Warn func(string)
 }
 
-// Conn is one session. Several goroutines may use it. Most programs need only these methods:
+// Conn is a ZooKeeper session. It is safe for concurrent use. Most programs need only these methods:
 //
 //   - read: [Conn.Get], [Conn.Exists], [Conn.Children]; for subtrees, [Conn.Scan]
-//   - write: [Conn.Create], [Conn.Set], [Conn.Update], [Conn.Delete], [Conn.Multi]; for subtrees, [Conn.Remove]
+//   - write: [Conn.Create], [Conn.Set], [Conn.Update], [Conn.Delete], [Conn.Multi]; for subtrees,
+//     [Conn.Remove]
 //   - ACLs: [Conn.ACL], [Conn.SetACL]
 //   - the session: [Conn.Lost], [Conn.Err], [Conn.Close]
 type Conn struct {
 	cfg    Config
 	lib    *zk.Conn
-	ctx    context.Context // ends with the Conn
+	ctx    context.Context // cancelled when the session is closed or lost
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	zxid           atomic.Int64 // the highest one in any reply
+	zxid           atomic.Int64 // highest zxid seen in any reply
 	eventsReadZxid atomic.Int64 // all events up to this zxid have been read
 	confirmed      confirmations
 	can            *abilities
@@ -87,7 +88,7 @@ type Conn struct {
 	budget         *readBudget
 	watches        watchTable
 	reconnects     reconnects
-	tracing        sync.Mutex // for writing whole lines
+	tracing        sync.Mutex // serializes trace lines
 	harmful        harmfulWrites
 	connections    atomic.Int32
 	lastXid        atomic.Int32
@@ -95,16 +96,16 @@ type Conn struct {
 
 	mu          sync.Mutex
 	live        *zkTransport  // nil while disconnected
-	changed     chan struct{} // closed when live changes, and at the end
+	changed     chan struct{} // closed and replaced when the connection state changes
 	calls       map[int32]*call
 	next        int // index of the next server to try
 	session     wire.ConnectResponse
 	disposal    disposal
-	credentials credentials // of the last connection
+	credentials credentials // used by the most recent connection
 	server      string
-	handshake   time.Duration    // the shortest one so far
-	serverErrs  map[string]error // by server: why it could not be used since the last connection
-	fatalErr    error            // set before the first connection only: waiting does not help
+	handshake   time.Duration    // fastest handshake so far
+	serverErrs  map[string]error // each server's failure since the last successful connection
+	fatalErr    error            // makes Dial give up early; set only before the first connection
 	err         error            // why the session has ended
 	lost        chan struct{}    // closed when the session has ended
 	atEnd       []func()         // called when the session has ended
@@ -165,7 +166,7 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	return c, nil
 }
 
-// connectError returns the reason why no server could be used.
+// connectError returns the most informative reason why no server could be used.
 func (c *Conn) connectError(err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -176,7 +177,7 @@ func (c *Conn) connectError(err error) error {
 		if errors.Is(r, ErrNotZooKeeper) {
 			foreign++
 		}
-		silent := tcp.IsRefused(r) && !isKerberos(r) // other errors say more
+		silent := tcp.IsRefused(r) && !isKerberos(r) // "connection refused" is the least informative error
 		if r != nil && !silent && len(c.cfg.Servers) > 1 {
 			r = fmt.Errorf("%s: %w", s, r)
 		}
@@ -221,7 +222,8 @@ func (c *Conn) Close() error {
 	return wrapError("close", "", err)
 }
 
-// markEnded marks the session as ended. The first reason stays.
+// markEnded marks the session as closed or lost, and fails its pending calls and watches. Only the first call
+// has an effect.
 func (c *Conn) markEnded(err error) {
 	c.mu.Lock()
 	if c.err != nil {
@@ -273,7 +275,8 @@ func (c *Conn) takeCalls() map[int32]*call {
 	return calls
 }
 
-// Lost is closed when the session has ended; Err then returns the reason.
+// Lost returns a channel that is closed when the session expires or is closed. [Conn.Err] then returns the
+// reason.
 func (c *Conn) Lost() <-chan struct{} { return c.lost }
 
 // Err returns the reason why the session has ended, or nil.
@@ -283,9 +286,10 @@ func (c *Conn) Err() error {
 	return c.err
 }
 
-// Cut closes the connection, so that the session moves to another server. Callers use it after a timeout.
+// Cut drops the current connection but keeps the session, which reconnects to the next server. Use it when a
+// server stops responding.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) Cut() {
 	c.mu.Lock()
 	s := c.live
@@ -323,7 +327,7 @@ func (c *Conn) SessionTimeout() time.Duration {
 	return time.Duration(c.session.Timeout) * time.Millisecond
 }
 
-// Seen returns the highest zxid in a reply.
+// Seen returns the highest zxid that the session has seen.
 func (c *Conn) Seen() int64 { return c.zxid.Load() }
 
 // Password returns the password with which another client can resume the session.
@@ -340,7 +344,7 @@ func (c *Conn) Server() string {
 	return c.server
 }
 
-// handshakeTime returns how long healthy servers take to grant the session.
+// handshakeTime returns the duration of the fastest handshake so far, as an estimate for a healthy server.
 func (c *Conn) handshakeTime() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -384,9 +388,9 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 	}
 }
 
-// oneHost makes the library believe that the ensemble is one server that is always reachable. [zkTransport]
-// chooses the real server. After the end of the session, oneHost reports that all servers have been tried,
-// because only then does the library check whether it was closed.
+// singleHostProvider presents the ensemble to go-zookeeper as one server that is always reachable.
+// [zkTransport] chooses the real server. Once the session is over, Next reports that all servers have been
+// tried, because only then does the library check whether it was closed.
 type oneHost struct{ ctx context.Context }
 
 func (oneHost) Init([]string) error    { return nil }

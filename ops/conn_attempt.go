@@ -23,20 +23,20 @@ const closeTimeout = 3 * time.Second
 
 // attempt is one attempt to open the session at one address.
 type attempt struct {
-	server, addr string        // as configured; with an IP address
+	server, addr string        // the configured host:port, and the resolved IP:port
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
-	wasSilent    bool // the search has recorded that the connection got no answer in time
-	mayDiagnose  bool // further connections may find out why the server closes this one
-	readOnly     bool // a server in read-only mode will do
+	wasSilent    bool // the search has recorded errNoAnswer for this attempt
+	mayDiagnose  bool // may open extra connections to find out why the server hangs up
+	readOnly     bool // accept a server in read-only mode
 
 	credentials   credentials
 	login         *kerberos.Login // nil without Kerberos
 	conn          net.Conn
 	br            *bufio.Reader
-	requestSentAt time.Duration // time of the connect request, by Awake
-	number        int32         // of the connect request, within the search
+	requestSentAt time.Duration // MonotonicNow when the connect request was sent
+	number        int32         // sequence number of the connect request within the search
 	opened        bool          // the server may have created a session that only this attempt knows
 	resp          wire.ConnectResponse
 	frame         []byte // the response, still encoded
@@ -45,7 +45,7 @@ type attempt struct {
 
 // requestSession connects to an address and sends the connect request.
 func (f *serverSearch) requestSession(a *attempt) error {
-	// A silent KDC must fail before Dial does, or the server gets the blame.
+	// Time out before Dial does, so that an unresponsive KDC is not reported as an unresponsive server.
 	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 	a.br = bufio.NewReader(a.conn)
 	a.number = f.requests.Add(1)
 	if f.ctx.Err() != nil {
-		return f.ctx.Err() // a late request would move the session
+		return f.ctx.Err() // a late request would take the session away from the winning server
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
@@ -122,7 +122,7 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 	return cmp.Or(a.credentials.tls.tlsError(f.ctx, a.addr, err), err)
 }
 
-// open connects to an address. Its errors do not repeat the address.
+// dialTCP connects to addr. Its errors omit the address.
 func open(ctx context.Context, addr string) (net.Conn, error) {
 	if session.SimulatedDial != nil {
 		return session.SimulatedDial(ctx, addr)
@@ -144,8 +144,8 @@ func open(ctx context.Context, addr string) (net.Conn, error) {
 	return nil, err
 }
 
-// abandon ends an attempt that is not needed, and the session that its server may have created. It sends the
-// request without waiting for an answer: the server handles it once the session exists.
+// abandon closes the connection of an unneeded attempt, and any session that the attempt may have created. It
+// sends closeSession without waiting for the connect response; the server handles it once the session exists.
 func (a *attempt) abandon() {
 	if a.conn == nil {
 		return
@@ -156,19 +156,19 @@ func (a *attempt) abandon() {
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(closeTimeout))
 	if _, err := a.conn.Write(wire.Frame(&wire.RequestHeader{Xid: 1, Op: wire.OpCloseSession})); err == nil {
-		_, _ = io.Copy(io.Discard, a.conn) // the server closes the connection after the session
+		_, _ = io.Copy(io.Discard, a.conn) // the server hangs up once the session is closed
 	}
 }
 
-// exchangeConnect sends the connect request and reads the answer. The request contains the highest zxid that this
-// session has seen, so that a server that lags behind refuses it. go-zookeeper would only send the highest one
-// of its own replies.
+// exchangeConnect sends the connect request and reads the response. The request carries the highest zxid that
+// the session has seen, so that a lagging server rejects it. go-zookeeper's own value is too low, because
+// most replies bypass the library.
 func (s *zkTransport) exchangeConnect(a *attempt) error {
 	var req wire.ConnectRequest
 	if err := decode(s.connectRequest[min(4, len(s.connectRequest)):], &req); err != nil {
 		return err
 	}
-	if s.c.SessionID() == 0 { // the library does not know of forgetSession
+	if s.c.SessionID() == 0 { // after forgetSession, the library still sends the old session ID
 		req.SessionID, req.Password = 0, make([]byte, len(req.Password))
 	}
 	req.LastZxidSeen = max(req.LastZxidSeen, s.c.zxid.Load())
@@ -206,7 +206,7 @@ func (a *attempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 	a.resp.Password = slices.Clone(a.resp.Password)
 	a.frame = frame
 	if a.resp.SessionID == 0 {
-		return nil // the session has ended
+		return nil // the session has expired
 	}
 	if a.login != nil {
 		return a.logIn()

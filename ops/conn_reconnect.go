@@ -11,16 +11,17 @@ import (
 // reconnectBurst is the number of connections that a session may open without a pause.
 const reconnectBurst = 5
 
-// reconnects paces the connections of a session, for servers that grant it and then close the connection.
+// reconnectLimiter rate-limits reconnects. It prevents a busy loop when servers accept the session and then
+// drop the connection.
 type reconnects struct {
 	mu      sync.Mutex
 	servers string
-	due     time.Time // of the next connection, if there were no burst
+	due     time.Time // when the next connection would be allowed without the burst allowance
 	failed  bool      // this session has lost a connection
 }
 
-// lastFailed has the pace of the last session of this process that has ended after a failure. The next session
-// with these servers continues it, so a program that replaces lost sessions gets no new burst each time.
+// lastFailed holds the limiter state of the last session in this process that had a failure. The next session
+// with the same servers inherits it, so that replacing a lost session does not reset the burst allowance.
 var lastFailed reconnects
 
 // firstDelay returns the time to wait before the first connection.
@@ -34,8 +35,8 @@ func (r *reconnects) firstDelay(servers []string) time.Duration {
 	return r.reserveDelay()
 }
 
-// nextDelay returns the time to wait before another connection: after a burst, about await.LastPause. A short session waits
-// less, so that it does not expire.
+// nextDelay returns the delay before a reconnect, which is about await.MaxBackoff once the burst is used up.
+// The delay is capped at a quarter of the session timeout, so that the session does not expire meanwhile.
 func (r *reconnects) nextDelay(timeout time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -55,7 +56,7 @@ func (r *reconnects) end(lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if lost {
-		r.reserveDelay() // for the connection with which a guard tries to close the session
+		r.reserveDelay() // account for the connection that a watchdog opens to close the session
 	}
 	if lost || r.failed {
 		lastFailed.mu.Lock()

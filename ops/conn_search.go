@@ -15,40 +15,43 @@ import (
 )
 
 const (
-	// tcpLead is the time for one address to accept a connection before the next one is tried in parallel.
+	// tcpHeadStart is how long an address gets to accept a connection before the next one is tried in
+	// parallel.
 	tcpLead = 300 * time.Millisecond
 	// minSessionLead is the minimum time for a server to open a session before the next one is asked in
 	// parallel.
 	minSessionLead = 500 * time.Millisecond
-	// firstSilence is the time after which an address that accepts and stays silent gets another connection, and the
-	// next address its first. Apache ZooKeeper forgets a connection that arrives while it loads its database. The
-	// time doubles with each connection, since the server may only be slow.
+	// initialSilenceTimeout is how long a server may stay silent after accepting a connection. After that,
+	// the search moves on to the next address and may also open a second connection to this one, because
+	// Apache ZooKeeper forgets connections that arrive while it loads its database. The timeout doubles with
+	// each connection, since the server may just be slow.
 	firstSilence = 3 * time.Second
 	// outageDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
 	outageDelay = 2 * time.Second
-	// diagnosisInterval is the time after which a server that closes connections is asked for the reason again.
+	// diagnosisInterval is the minimum time between attempts to find out why a server closes connections.
 	diagnosisInterval = 5 * time.Second
 )
 
 // serverSearch finds a server for the session.
 //
-// It tries one address after the other, and lets slow attempts continue: the first server that answers wins,
-// and the others close the sessions that they have created. Each request for an existing session moves it, so
-// the winner is asked again if another server was asked after it.
+// It starts staggered attempts, as in Happy Eyeballs, and lets slow ones continue. The first server to
+// respond wins, and the other attempts close any sessions that they created. Every connect request for an
+// existing session moves the session to that server. So if a request went to another server after the
+// winner's, the winner must be contacted again.
 type serverSearch struct {
 	s                *zkTransport
 	ctx              context.Context
 	existing         bool
 	headStart        time.Duration // time for a server to open a session before the next one is asked
 	answers          chan *attempt
-	pending          map[string]*attempt // the newest one at each address
+	pending          map[string]*attempt // latest unfinished attempt for each address
 	failures         map[string]failures // by address
 	tcpLead          time.Duration
 	lookUpLimit      time.Duration
 	requests         atomic.Int32 // connect requests so far
 	reportedStarting bool
 	startedAt        time.Time
-	readOnly         bool // servers in read-only mode will do
+	readOnly         bool // accept servers in read-only mode
 }
 
 // stepTimeout returns the time limit for each step of an attempt.
@@ -59,13 +62,13 @@ func (f *serverSearch) stepTimeout() time.Duration {
 // failures summarizes the failed attempts at one address.
 type failures struct {
 	last        error
-	final       bool // waiting does not help
-	refused     int  // in a row
+	final       bool // retrying cannot help
+	refused     int  // consecutive refused connections
 	silent      int  // connections that were not answered in time
 	diagnosedAt time.Time
 }
 
-// connect finds a server and makes it that of the session.
+// connect finds a server and attaches the session to it.
 func (s *zkTransport) connect() error {
 	c := s.c
 	if c.onReadOnlyServer() {
@@ -112,7 +115,8 @@ func (s *zkTransport) newSearch() *serverSearch {
 	return f
 }
 
-// shortenTimeouts gives each server little more than its usual time, because the session's timeout is running.
+// shortenTimeouts bases each server's head start on the usual handshake time, because an existing session
+// must reconnect before it expires.
 func (f *serverSearch) shortenTimeouts() {
 	usual := min(f.s.c.handshakeTime()*3/2, f.stepTimeout()/2)
 	f.headStart = max(minSessionLead, usual)
@@ -123,7 +127,7 @@ func (f *serverSearch) shortenTimeouts() {
 func (f *serverSearch) run() *attempt {
 	c := f.s.c
 	ctx, stop := context.WithCancel(c.ctx)
-	defer stop() // ends the other attempts
+	defer stop() // cancels the other attempts
 	f.ctx = ctx
 	var pause await.Backoff
 	for reported := false; ctx.Err() == nil; {
@@ -156,7 +160,7 @@ func (f *serverSearch) run() *attempt {
 	return nil
 }
 
-// giveUp makes Dial fail. After the first connection, losses are waited out instead.
+// giveUp makes Dial fail. It has no effect on an established session, which keeps reconnecting.
 func (c *Conn) giveUp() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -175,7 +179,7 @@ func (f *serverSearch) reportStarting() {
 	}
 }
 
-// retryAdvice says whether it makes sense to try the servers again.
+// retryOutlook indicates whether trying the servers again may succeed.
 type retryAdvice int
 
 const (
@@ -184,7 +188,8 @@ const (
 	permanent
 )
 
-// tryEachAddress tries every address once. It returns the attempt that opened the session, or the outlook.
+// tryEachAddress tries every address once. It returns the attempt that opened the session or, failing that,
+// whether a retry may succeed.
 func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 	c := f.s.c
 	all = permanent
@@ -212,11 +217,12 @@ func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 	return nil, all
 }
 
-// replacesSilent reports whether an address is due for another connection beside the pending one, and counts that.
+// shouldRedialSilent reports whether the pending attempt at addr has been silent long enough to justify
+// another connection. If so, it doubles the timeout for the next one.
 func (f *serverSearch) replacesSilent(addr string) bool {
 	a, past := f.pending[addr], f.failures[addr]
 	patience := firstSilence << min(past.silent, 10)
-	if f.existing { // each request moves the session, and undoes the work of a slow server
+	if f.existing { // each connect request moves the session, undoing a slow server's progress
 		patience = max(patience, DefaultConnectTimeout, f.headStart)
 	}
 	if !a.isConnected() || time.Since(a.startedAt) < patience {
@@ -227,10 +233,10 @@ func (f *serverSearch) replacesSilent(addr string) bool {
 	return true
 }
 
-// adviceForAddress judges an address by its failed attempts.
+// outlookForAddress classifies an address by its failed attempts.
 func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
 	switch past := f.failures[addr]; {
-	case past.final: // first, since a slow refusal always has a next attempt under way
+	case past.final: // checked first: if the server is slow to reject, another attempt is always pending
 		return permanent
 	case f.pending[addr] != nil:
 		return unclear
@@ -242,8 +248,8 @@ func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
 	return f.adviceForTemporary()
 }
 
-// adviceForUnresolved judges a server whose name has no address. A name that does not exist counts like a refused
-// connection, since the names of starting servers may be registered late.
+// outlookForUnresolved classifies a server whose name did not resolve. An unknown name is treated like a
+// refused connection, since the DNS record of a starting server may appear late.
 func (f *serverSearch) adviceForUnresolved(server string, err error) retryAdvice {
 	past := f.failures[server]
 	past.refused++
@@ -267,8 +273,8 @@ func (f *serverSearch) adviceForTemporary() retryAdvice {
 	return unclear
 }
 
-// lookUp returns the addresses of a server name in an order that spreads clients over the addresses of one
-// family.
+// lookUp resolves a server name. It shuffles the addresses to spread the load, but keeps the resolver's
+// preferred address family first.
 func (f *serverSearch) lookUp(server string) ([]string, error) {
 	host, port, err := net.SplitHostPort(server)
 	if err != nil {
@@ -301,8 +307,8 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 	return addrs, nil
 }
 
-// startAttempt starts an attempt, which sends its result to answers. It ends with the search, or when the server has
-// closed a session that is not needed.
+// startAttempt runs an attempt in a goroutine, which sends the result to f.answers. If the attempt fails or
+// the search finishes first, the goroutine abandons the attempt.
 func (f *serverSearch) startAttempt(server, addr string) *attempt {
 	past := f.failures[addr]
 	a := &attempt{
@@ -325,8 +331,8 @@ func (f *serverSearch) startAttempt(server, addr string) *attempt {
 	return a
 }
 
-// wait returns the attempt that opened the session. It returns nil when a has failed or its time is over, so
-// that the next address is tried.
+// wait returns the first attempt that opens the session. It returns nil once attempt a has failed or used up
+// its head start, so that the caller can try the next address.
 func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 	t := time.NewTimer(lead)
 	defer t.Stop()
@@ -350,7 +356,7 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 		case <-connected:
 			connected = nil
 			if a.knownClose() == nil {
-				f.s.c.recordServerErr(a.server, errMute) // replaced if it answers
+				f.s.c.recordServerErr(a.server, errMute) // provisional, until the server responds
 			}
 			t.Reset(f.headStart)
 		case <-t.C:
@@ -386,7 +392,7 @@ func (f *serverSearch) recordFailure(a *attempt) {
 	f.s.c.recordServerErr(a.server, a.err)
 }
 
-// isFinal reports whether waiting does not help.
+// isFinal reports whether a connection error is permanent, so that retrying cannot help.
 func isFinal(err error) bool {
 	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSLimits, ErrNoAuth} {
 		if errors.Is(err, e) {
@@ -396,8 +402,8 @@ func isFinal(err error) bool {
 	return false
 }
 
-// recordServerErr records why a server cannot be used. If one address of a name refuses connections, an answer from
-// another address is the better reason.
+// recordServerErr records why a server cannot be used. A host name may have several addresses, so "connection
+// refused" from one does not overwrite a more informative error from another.
 func (c *Conn) recordServerErr(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -405,14 +411,14 @@ func (c *Conn) recordServerErr(server string, err error) {
 		return // the attempt waits for the KDC again
 	}
 	if isFinal(c.serverErrs[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
-		return // the next attempt has only begun
+		return // a provisional error must not hide a permanent one
 	}
 	if c.serverErrs[server] == nil || isKerberos(err) || !tcp.IsRefused(err) {
 		c.serverErrs[server] = err
 	}
 }
 
-// forgetServerErr forgets a reason that the same address has replaced.
+// forgetServerErr clears the server's recorded error if it matches err, which a newer failure has superseded.
 func (c *Conn) forgetServerErr(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

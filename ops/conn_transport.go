@@ -20,34 +20,34 @@ const (
 	maxReply = 64 << 20
 	// maxHello is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
 	maxHello = 1 << 10
-	// ownXids is the first xid for requests of this package. The library counts from 1 and does not get this
-	// far.
+	// firstOwnXid is the start of the xid range for this package's requests. go-zookeeper counts from 1 and
+	// never reaches it.
 	ownXids = 1 << 30
 )
 
-// zkTransport is the net.Conn for go-zookeeper. It finds a server by itself, so that a server that refuses the
-// session costs milliseconds instead of a pause of the library, which is a second. It reads whole frames, and
-// passes each reply to its call, and each event to its watches.
+// zkTransport is the net.Conn given to go-zookeeper. It selects a server itself, so that skipping an unusable
+// server takes milliseconds instead of the library's one-second pause. It reads whole frames and dispatches
+// replies to their calls and events to their watches.
 type zkTransport struct {
 	number         int32 // 1 for the first connection of the session
 	c              *Conn
 	connectRequest []byte // the library's connect request
 	head           []byte // data that the library has not read yet
 	br             *bufio.Reader
-	restoring      int // unanswered requests that set the watches of earlier connections
+	restoring      int // number of setWatches requests awaiting a reply
 
 	seen         atomic.Pointer[Mark] // all events up to here have been read
 	minRoundTrip atomic.Int64         // the shortest round trip; 0 before the first reply
-	refusedOp    atomic.Bool          // the connection has ended at an operation that the server lacks
+	refusedOp    atomic.Bool          // the connection was closed because of an unsupported operation
 
 	mu     sync.Mutex
 	inner  net.Conn // nil before the handshake
 	over   bool
 	tails  []*Tail
-	pings  []time.Duration // times of the unanswered pings, by Awake
+	pings  []time.Duration // send times (MonotonicNow) of the unanswered pings
 	pinger *time.Timer     // for the next ping; nil before the handshake
 
-	write sync.Mutex // for writing whole frames
+	write sync.Mutex // serializes frame writes
 }
 
 func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
@@ -102,13 +102,14 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// silenceLimit returns how long a server may send nothing before the session leaves it. Several pings have had
-// no answer by then.
+// silenceLimit returns how long a server may send nothing before the client disconnects. By then, several
+// pings have gone unanswered.
 func silenceLimit(timeout time.Duration) time.Duration {
 	return min(timeout*2/3, max(timeout/3, 10*time.Second))
 }
 
-// deadlineReader limits each read, and not a whole frame: a long reply on a slow link is no silence.
+// deadlineReader sets a deadline per read rather than per frame, so that a long reply on a slow link does not
+// time out.
 type deadlineReader struct {
 	conn  net.Conn
 	r     io.Reader // reads from conn
@@ -153,7 +154,7 @@ func (s *zkTransport) readFrame() error {
 		return err
 	case h.Xid == wire.XidSetWatches:
 		s.restoring--
-		return s.applyReplyCode(h.Err, false) // after a failure, the next connection sets them
+		return s.applyReplyCode(h.Err, false) // on failure, the next connection restores the watches
 	case h.Xid == wire.XidPing:
 		if replies[h.Err].effect == reconnect || replies[h.Err].effect == expired {
 			return s.applyReplyCode(h.Err, false)
@@ -165,8 +166,9 @@ func (s *zkTransport) readFrame() error {
 	return nil
 }
 
-// noteZxid records the zxid of a reply. A server sends the events of a transaction before any reply with its
-// zxid, but only for the watches that it has.
+// noteZxid records the zxid of a reply. A server sends a transaction's watch events before any reply with
+// that zxid, but only for watches that are already registered. So eventsReadZxid must not advance while
+// watches are being restored.
 func (s *zkTransport) noteZxid(zxid int64) {
 	seen := max(zxid, s.seen.Load().Zxid)
 	s.seen.Store(&Mark{seen, time.Now()})
@@ -181,7 +183,7 @@ func (s *zkTransport) noteRoundTrip(d time.Duration) {
 	}
 }
 
-// roundTrip returns the shortest time that the present server has taken to answer, or 0.
+// roundTrip returns the shortest round-trip time on the current connection, or 0 if it is unknown.
 func (c *Conn) roundTrip() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

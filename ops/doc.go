@@ -1,31 +1,53 @@
-// Package ops reads, writes and watches znodes, without flags or output.
+// Package ops is a ZooKeeper client: it reads, writes and watches znodes. [Dial] opens a session:
 //
 //	conn, err := ops.Dial(ctx, ops.Config{Servers: []string{"zk1:2181"}})
 //	…
 //	defer conn.Close()
 //	data, stat, err := conn.Get(ctx, "/app/config")
 //
-// [Conn] lists the calls that most programs need. Package ops/watch follows changes, and package recipes has
-// locks.
+// The documentation of [Conn] lists the methods that most programs need. Package ops/watch streams changes,
+// and package recipes implements locks. Package ops prints nothing and reads no flags or environment
+// variables.
 //
-// A [Conn] is one ZooKeeper session. go-zookeeper/zk opens the session and resumes it after the loss of a
-// connection. Its Dialer returns a connection of this package, which finds a server and carries all requests. So
-// this package can send requests that the library lacks, end every wait with a context, and tell exactly whether
-// a write was sent.
+// # Guarantees
 //
-// The package promises:
+//   - A write whose outcome is unknown is never retried: it fails with [ErrOutcomeUnknown]. A write that was
+//     never sent fails with [ErrConnLost].
+//   - A throttled request is retried with backoff for a limited time, and then fails with [ErrOverloaded].
+//   - Once a context is done, no request is sent with it and its watches are cancelled.
+//   - The bulk reads of a session have at most about 16 MiB of replies in flight.
+//   - An expired session is never replaced silently: [Conn.Lost] is closed, and every later call fails.
+//   - Paths in arguments and results are relative to the chroot.
+//   - A failed operation returns an [*Error] with the operation and the path. Use errors.Is to test the
+//     cause.
+//   - A peer that is not a ZooKeeper server is detected quickly and cannot cause a large allocation.
 //
-//   - A write whose outcome is unknown is never repeated: it fails with [ErrOutcomeUnknown]. A write
-//     that was never sent fails with [ErrConnLost].
-//   - A request that a server has throttled is repeated, with pauses and a limit: [ErrOverloaded].
-//   - A context that has ended sends nothing, and ends its watches.
-//   - The bulk reads of a session wait for about 16 MiB of replies at most.
-//   - An expired session is never replaced by a new one: [Conn.Lost] is closed, and every later call
-//     fails.
-//   - Arguments and results are paths without the chroot.
-//   - Every failure is an [*Error] that names the operation and the path, and wraps an error for
-//     errors.Is.
-//   - A peer that is not ZooKeeper costs little time and no memory.
+// # Context options
 //
-// It prints nothing, reads no flag and no environment.
+// Some options are stored in the context, so that they also apply to calls made by other packages:
+//
+//   - [Fence] and [FenceAt] make every write conditional on locks still being held.
+//   - [WithPace] limits the rate of bulk reads.
+//
+// The methods of [Recipe] add the recipe's paths to the context, so that new znodes inherit the recipe's ACL.
+//
+// The remaining options belong to zooctl's internal packages, and other programs cannot set them:
+//
+//   - dryrun.With records writes in a log instead of sending them. Reads still go to the servers.
+//   - zpath.WithOrder changes the order in which [Conn.Scan] visits siblings.
+//   - session.GuessACL lets a recipe create znodes without reading its ACL first. The write is rejected if
+//     the session has credentials, TLS or a default ACL.
+//   - session.OwnedByProgram followed by session.OneShot marks a one-shot session. Unlike any other session,
+//     it is replaced, once, if it expires.
+//   - session.LastRead pipelines the close of a one-shot session after a read, which saves a round trip.
+//   - selector.With tracks which of the user's patterns have matched. Package ops/backup reads it; this
+//     package does not.
+//   - await.NonBlocking makes a recipe fail instead of waiting. This package does not read it.
+//
+// # Implementation
+//
+// A [Conn] is one ZooKeeper session. The go-zookeeper/zk library opens the session and resumes it after a
+// connection loss. The library's Dialer returns a transport from this package, which selects a server and
+// carries all requests. This lets the package send requests that the library lacks, cancel every wait through
+// a context, and know exactly whether a write was sent.
 package ops

@@ -40,14 +40,15 @@ var (
 	ErrNoFence                 = errors.New("operation cannot be fenced")
 )
 
-// ErrExistsBelowClosed is a znode that exists, and that the session would not be allowed to create. It is an
-// [ErrNoAuth], as the servers say, and an [ErrNodeExists] for callers that only want the znode to be there.
+// ErrExistsBelowClosed means that the znode already exists, below a parent whose restricted ("closed") ACL
+// does not let the session create children. It matches [ErrNoAuth], which the servers return, and also
+// [ErrNodeExists], for callers that only need the znode to exist.
 var ErrExistsBelowClosed = fmt.Errorf("%w to create children of its parent; the %w", ErrNoAuth, ErrNodeExists)
 
-// Error is a failed operation. Every error of this package is one, so callers do not have to add the path.
+// Error records a failed operation and its path, so callers do not need to add them to the message.
 type Error struct {
 	Op   string // name of the operation: "get", "create"
-	Path string // of the znode, without the chroot; for "connect", the server
+	Path string // znode path without the chroot; for "connect", the servers
 	Err  error
 }
 
@@ -61,7 +62,7 @@ func (e *Error) Error() string {
 // Unwrap returns the reason.
 func (e *Error) Unwrap() error { return e.Err }
 
-// wrapError wraps err in an Error, unless it is nil or already one.
+// wrapError wraps err in an *Error, unless err is nil or already contains an *Error.
 func wrapError(op, path string, err error) error {
 	if err == nil {
 		return nil
@@ -75,8 +76,8 @@ func wrapError(op, path string, err error) error {
 	return &Error{op, path, err}
 }
 
-// Transient reports whether err means that no server was reachable or had time for the request, which may be
-// temporary, and that nothing was written. The call has already waited, so the caller may repeat it at once.
+// Transient reports whether err is a temporary failure after which nothing was written: the servers were
+// unreachable or overloaded. The failed call has already waited, so the caller may retry immediately.
 func Transient(err error) bool {
 	return errors.Is(err, ErrConnLost) || errors.Is(err, ErrOverloaded) || isSocketError(err)
 }

@@ -44,7 +44,7 @@ func checkPath(path string) error {
 	return nil
 }
 
-// Join returns the path of a child.
+// Join returns the path of the named child of parent.
 func Join(parent, name string) string {
 	if parent == "/" {
 		return "/" + name
@@ -52,7 +52,7 @@ func Join(parent, name string) string {
 	return parent + "/" + name
 }
 
-// Parent returns the path of the parent; that of "/" is "/".
+// Parent returns the parent of path. The parent of "/" is "/".
 func Parent(path string) string {
 	if i := strings.LastIndexByte(path, '/'); i > 0 {
 		return path[:i]
@@ -68,7 +68,7 @@ func Base(path string) string {
 	return path[strings.LastIndexByte(path, '/')+1:]
 }
 
-// Absolute returns a path as the servers name it: with the chroot of the connection.
+// Absolute returns the server-side path, which is path prefixed with the session's chroot.
 func (c *Conn) Absolute(path string) string { return addChroot(c.cfg.Chroot, path) }
 
 // addChroot adds chroot, which is "" or a path, to path.

@@ -8,15 +8,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Recipe is a session as a lock, a queue or another recipe uses it. A znode that it creates below the recipe's
-// path without an ACL gets the ACL of that path. Several goroutines may use it.
+// Recipe wraps a session for use by a lock, queue or other recipe. Znodes that it creates below the recipe's
+// path inherit the ACL of that path, unless they are given an explicit ACL. It is safe for concurrent use.
 type Recipe struct {
 	*Conn
 
 	scope *recipeScope
 }
 
-// Recipe returns the session for a recipe at one or more paths. It sends no request.
+// Recipe returns a [Recipe] rooted at one or more paths. It sends no request.
 func (c *Conn) Recipe(paths ...string) *Recipe {
 	scope := &recipeScope{}
 	for _, path := range paths {
@@ -25,7 +25,8 @@ func (c *Conn) Recipe(paths ...string) *Recipe {
 	return &Recipe{c, scope}
 }
 
-// Beside returns the session for a recipe that also has these subtrees outside its first path.
+// Beside returns a Recipe that also covers the subtrees at roots. They lie outside the recipe's first path,
+// but inherit its ACL.
 func (r *Recipe) Beside(roots ...string) *Recipe {
 	scope := &recipeScope{paths: r.scope.paths}
 	for _, root := range roots {
@@ -34,43 +35,43 @@ func (r *Recipe) Beside(roots ...string) *Recipe {
 	return &Recipe{r.Conn, scope}
 }
 
-// Prepare reads the ACL of the recipe's paths unless it is known. A caller that runs it beside another request
-// saves the next write a round trip.
+// Prepare prefetches the ACLs of the recipe's paths, unless they are cached. Running it concurrently with
+// another request saves a round trip on the next write.
 func (r *Recipe) Prepare(ctx context.Context) {
 	choice := r.newACLChoice(r.withScope(ctx))
 	for _, path := range r.scope.paths {
-		_, _ = choice.lookUp(ctx, path) // after a failure the write reads it
+		_, _ = choice.lookUp(ctx, path) // on failure, the write reads the ACL itself
 	}
 }
 
-// Create is [Conn.Create].
+// Create is like [Conn.Create], but applies the recipe's ACL.
 func (r *Recipe) Create(ctx context.Context, path string, data []byte, opts CreateOptions) (string, error) {
 	return r.Conn.Create(r.withScope(ctx), path, data, opts)
 }
 
-// CreateProtected is [Conn.CreateProtected].
+// CreateProtected is like [Conn.CreateProtected], but applies the recipe's ACL.
 func (r *Recipe) CreateProtected(ctx context.Context, prefix, guid string, data []byte) (string, error) {
 	return r.Conn.CreateProtected(r.withScope(ctx), prefix, guid, data)
 }
 
-// Commit is [Conn.Commit].
+// Commit is like [Conn.Commit], but applies the recipe's ACL.
 func (r *Recipe) Commit(ctx context.Context, batch []wire.MultiOp) error {
 	return r.Conn.Commit(r.withScope(ctx), batch)
 }
 
-// Multi is [Conn.Multi].
+// Multi is like [Conn.Multi], but applies the recipe's ACL.
 func (r *Recipe) Multi(ctx context.Context, ops []wire.MultiOp) ([]wire.MultiResult, error) {
 	return r.Conn.Multi(r.withScope(ctx), ops)
 }
 
-// MultiThenChildren is [Conn.MultiThenChildren].
+// MultiThenChildren is like [Conn.MultiThenChildren], but applies the recipe's ACL.
 //
 // Most programs want [Recipe.Multi].
 func (r *Recipe) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
 	return r.Conn.MultiThenChildren(r.withScope(ctx), ops, paths...)
 }
 
-// MultiThenGet is [Conn.MultiThenGet].
+// MultiThenGet is like [Conn.MultiThenGet], but applies the recipe's ACL.
 //
 // Most programs want [Recipe.Multi].
 func (r *Recipe) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
@@ -83,10 +84,10 @@ func (r *Recipe) withScope(ctx context.Context) context.Context {
 	return context.WithValue(ctx, recipeKey{}, r.scope)
 }
 
-// aclMaxAge is how long a recipe writes with an ACL that it has read. No watch reports a change of an ACL.
+// aclMaxAge is how long a recipe caches an ACL. ACL changes cannot be watched.
 const aclMaxAge = time.Second
 
-// recipeScope has the paths of a recipe, with the chroot, and the ACLs that it has read.
+// recipeScope holds a recipe's paths, including the chroot, and its ACL cache.
 type recipeScope struct {
 	paths  []string
 	beside []string
@@ -98,10 +99,10 @@ type recipeScope struct {
 type recentACL struct {
 	pathACL
 
-	at time.Duration // by Awake
+	at time.Duration // MonotonicNow when the ACL was read
 }
 
-// home returns the recipe's path from which a znode gets its ACL, or "".
+// aclSource returns the recipe path whose ACL the znode at path inherits, or "" if there is none.
 func (s *recipeScope) home(path string) (home string) {
 	if s == nil {
 		return ""
@@ -129,7 +130,8 @@ func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	return r.pathACL, ok && MonotonicNow()-r.at < aclMaxAge
 }
 
-// cacheACL keeps no missing znode, because another client may create it with any ACL.
+// cacheACL caches the ACL of path. A missing znode is not cached, because another client may create it with
+// any ACL.
 func (s *recipeScope) cacheACL(path string, found pathACL) {
 	if s == nil {
 		return

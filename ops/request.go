@@ -16,13 +16,13 @@ import (
 // server closes the connection of a client that sends a longer one.
 const MaxRequest = wire.DefaultMaxFrame
 
-// The failures of one attempt after which the request may be repeated, besides busyError.
+// A request may be retried after these errors, and after a busyError.
 var (
-	errCut    = errors.New("connection lost") // and nothing was written
+	errCut    = errors.New("connection lost") // callers see this only if nothing was written
 	errUnsent = errors.New("not sent")
 )
 
-// request is what a caller asks of a server.
+// request describes an operation to send to a server.
 type request struct {
 	op    wire.Op
 	path  string // for the trace
@@ -35,18 +35,18 @@ type call struct {
 	request
 	s       *zkTransport
 	write   write  // the request as it is sent
-	encoded []byte // of a write: its frame after the xid
+	encoded []byte // for writes, the frame bytes after the xid
 	xid     int32
-	end     int           // offset after its frame, among those that are sent together
+	end     int           // end offset of this call's frame in the send buffer
 	began   time.Time     // for the trace
-	sent    time.Duration // by Awake
+	sent    time.Duration // MonotonicNow at the time of sending
 	err     error         // why it was not sent
-	last    bool          // it was sent together with the close of the session
-	zxid    int64         // in the header of its reply
+	last    bool          // pipelined with a closeSession request
+	zxid    int64         // from the reply header
 	done    chan outcome
 
-	recorded bool   // it is a write of a preview, and was not sent
-	answer   []byte // of the recorder
+	recorded bool   // a dry-run write that was recorded instead of sent
+	answer   []byte // simulated reply to a dry-run write
 }
 
 type outcome struct {
@@ -61,7 +61,7 @@ func isWriteOp(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
 }
 
-// do sends a request, repeats it while that is safe, and returns the body of its reply.
+// do sends a request, retries it while that is safe, and returns the reply body.
 func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
 	err = c.repeat(ctx, func(s *zkTransport) (err error) {
 		body, err = s.roundTrip(ctx, r)
@@ -75,8 +75,9 @@ func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) 
 	return s.send(ctx, r)[0].receive(ctx)
 }
 
-// send sends requests in one write. The server executes them in order. If one may not be sent, none is. The
-// caller must receive every call, and gets all errors there.
+// send pipelines requests in one socket write, and the server executes them in order. If any request fails
+// validation, none is sent. The caller must call receive on every returned call; all errors are reported
+// there.
 func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 	if log := dryrun.From(ctx); log != nil && slices.ContainsFunc(requests, func(r request) bool { return isWriteOp(r.op) }) {
 		return s.record(ctx, log, requests)
@@ -143,8 +144,8 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 	return frames, ctx.Err()
 }
 
-// transmit registers calls for their replies, and writes their frames. closes says that the last one is a
-// close behind a read.
+// transmit registers calls as pending and writes their frames. closes indicates that the last call is a
+// closeSession pipelined after a read.
 func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte, closes bool) (written int, err error) {
 	c := s.c
 	sent := MonotonicNow()
@@ -189,7 +190,7 @@ func (k *call) wait(ctx context.Context) outcome {
 	case out := <-k.done:
 		return out
 	case <-ctx.Done():
-		k.s.c.completeCall(k.xid, outcome{err: ctx.Err()}) // unless the reply has come
+		k.s.c.completeCall(k.xid, outcome{err: ctx.Err()}) // no effect if the reply has already arrived
 		return <-k.done
 	}
 }
@@ -222,7 +223,7 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 	if out.code != wire.CodeOK || class == temporary || class == unknown || code == wire.CodeRuntimeInconsistency {
 		return nil, err
 	}
-	return k.write.answer(out.body) // the caller finds the entry that has failed
+	return k.write.answer(out.body) // for a failed multi, the caller finds the failing operation in the body
 }
 
 // completeCall passes an outcome to the call that waits for it, if there is one.
@@ -236,7 +237,7 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 	}
 	if out.err == nil {
 		k.s.noteRoundTrip(time.Since(k.began))
-		if k.watch != nil { // before the next frame is read, which may be the event
+		if k.watch != nil { // register it before reading the next frame, which may be its event
 			c.watches.add(k.watch, k.op, out.code)
 		}
 	}

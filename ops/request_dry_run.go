@@ -7,15 +7,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// recorder stands in for the servers at the writes of a preview. It accepts all, except a transaction that begins by
-// creating a znode which exists or has no parent: writers find out by that which znodes they have to create.
-// Reads go to the servers, and do not show what is recorded.
+// dryRunRecorder simulates the server's replies to writes during a dry run. Znode writes succeed, unless they
+// begin by creating a znode that already exists or has no parent. Callers rely on those two errors to learn
+// which znodes they must create. Reads go to the real servers and do not reflect recorded writes.
 type recorder struct {
 	c   *Conn
 	log *dryrun.Log
 }
 
-// record is [zkTransport.send] for a preview: it sends only the reads.
+// record replaces [zkTransport.send] during a dry run. It records the writes and sends only the reads.
 func (s *zkTransport) record(ctx context.Context, log *dryrun.Log, requests []request) []call {
 	calls := make([]call, len(requests))
 	for i, r := range requests {
@@ -85,7 +85,7 @@ func (r recorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, error)
 		case isCreate(op.Op):
 			results[i] = wire.MultiResult{Op: wire.OpCreate, Path: op.Create.Path}
 			if next := i + 1; next < len(txn) && txn[next].Op == wire.OpDelete && txn[next].Path == op.Create.Path {
-				i, results[next].Op = next, wire.OpDelete // no client ever sees this znode
+				i, results[next].Op = next, wire.OpDelete // created and deleted atomically, so never visible
 			} else {
 				r.add(dryrun.Create, op.Create.Path)
 			}
@@ -98,14 +98,14 @@ func (r recorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, error)
 	return (&wire.MultiResponse{Results: results}).Append(nil), nil
 }
 
-// checkCreate returns the code with which the servers would answer a create, if they let the session make it.
+// checkCreate returns the code that the servers would return for a create, ignoring permissions.
 func (r recorder) checkCreate(ctx context.Context, path string) (wire.Code, error) {
 	switch parent := Parent(path); {
 	case r.isCreated(path):
 		return wire.CodeNodeExists, nil
 	case r.isCreated(parent):
 		return wire.CodeOK, nil
-	case parent != "/" && r.isVisible(parent): // the parents of a chroot have no name in the log
+	case parent != "/" && r.isVisible(parent): // znodes above the chroot are never logged
 		if exists, err := r.c.isPresent(ctx, parent); !exists {
 			return wire.CodeNoNode, err
 		}

@@ -10,10 +10,10 @@ import (
 
 type fenceKey struct{}
 
-// Fence returns a context for writes that need locks. Every write with this context, on any Conn, is sent in
-// one transaction with a check that the znodes of the locks exist, including those already in ctx. If one of
-// them is deleted, the write fails with [ErrFenced] and changes nothing. So even a process that was suspended
-// until its session had expired cannot write late.
+// Fence returns a context whose writes succeed only while the given lock znodes exist, along with any locks
+// already in ctx. Every write with this context, on any Conn, is sent in a transaction that checks those
+// znodes. If one has been deleted, the write fails with [ErrFenced] and changes nothing. So even a process
+// that was suspended until its session expired cannot write after losing its lock.
 //
 // The paths are relative to the chroot of the Conn.
 func Fence(ctx context.Context, nodes ...string) context.Context {
@@ -24,14 +24,16 @@ func Fence(ctx context.Context, nodes ...string) context.Context {
 	return context.WithValue(ctx, fenceKey{}, locks)
 }
 
-// FenceAt is [Fence] for a lock on the ensemble with these servers. The path of its znode includes any chroot.
+// FenceAt is like [Fence] for a lock on the ensemble with the given servers. The node path includes any
+// chroot.
 //
-// No transaction spans ensembles. Before each write to another one, held must report whether the lock is held.
+// A transaction cannot span ensembles. Before each write to a different ensemble, held is called instead, and
+// must report whether the lock is still held.
 func FenceAt(ctx context.Context, servers []string, node string, held func(context.Context) (bool, error)) context.Context {
 	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fences(ctx)), fenceLock{node, servers, held}))
 }
 
-// fenceLock is a lock that writes need. Fence sets only node.
+// fenceLock is a lock that must be held for writes to succeed. Fence sets only node.
 type fenceLock struct {
 	node    string
 	servers []string
@@ -52,7 +54,8 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	if slices.ContainsFunc(l.servers, func(s string) bool { return slices.Contains(c.cfg.Servers, s) }) {
 		return l.node, nil
 	}
-	// These may be other names for the same servers. The name of a lock's znode is unique.
+	// The addresses may be aliases for the same servers. Lock znode names are unique, so finding the znode
+	// here proves that this is the same ensemble.
 	if err := c.ask(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
 		return l.node, nil
 	}
@@ -63,15 +66,16 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	return "", err
 }
 
-// write is a write request as it is sent. If it needs znodes, it is a multi that first checks them.
+// wireRequest is a request in the form in which it is sent. A fenced write is wrapped in a multi that first
+// checks the lock znodes.
 type write struct {
 	op     wire.Op
 	body   wire.Record
-	locks  []string // the needed znodes, without the chroot
+	locks  []string // checked lock znodes, without the chroot
 	single bool     // the caller's request is not a multi
 }
 
-// fence builds the request for a write with ctx.
+// fence wraps a write in checks for the locks in ctx. Other requests are unchanged.
 func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, error) {
 	w := write{op: op, body: body}
 	if len(fences(ctx)) == 0 || !isWriteOp(op) {
@@ -102,8 +106,8 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 	return w, nil
 }
 
-// answer returns the reply without the results of the checks. The error is [ErrFenced] if a check has failed,
-// otherwise that of the write.
+// unwrapReply strips the results of the lock checks from a reply. It returns [ErrFenced] if a lock znode is
+// gone, or the write's own error if a single write failed.
 func (w *write) answer(reply []byte) ([]byte, error) {
 	if len(w.locks) == 0 {
 		return reply, nil
@@ -126,7 +130,7 @@ func (w *write) answer(reply []byte) ([]byte, error) {
 	return d.Rest(), d.Err()
 }
 
-// result reads the header of one result in a multi, and its error code.
+// decodeResultCode reads the header of one multi result and returns its error code.
 func result(d *wire.Decoder) wire.Code {
 	op, _, _ := wire.Op(d.Int32()), d.Bool(), d.Int32()
 	if op == wire.OpError {

@@ -14,7 +14,8 @@ import (
 // smallWrite is a length in bytes that every usable jute.maxbuffer allows.
 const smallWrite = 1 << 10
 
-// harmfulWriteError is not [Transient], so that loops end at it.
+// poisonWriteError returns the error for a write that keeps breaking the connection. It is not [Transient],
+// so retry loops stop.
 func harmfulWriteError(length int) error {
 	suspicion := ""
 	if length > smallWrite {
@@ -23,22 +24,24 @@ func harmfulWriteError(length int) error {
 	return errtext.New(session.ErrCutAtWrite, "the connection was lost %d times at this write of %d bytes%s", maxFailedAtServer, length, suspicion)
 }
 
-// maxHarmfulWrites limits the memory for writes that no caller sends again.
+// maxPoisonWrites bounds the table, which would otherwise accumulate writes that are never retried.
 const maxHarmfulWrites = 4096
 
-// harmfulWrites counts the connections that each write has cost. Recipes check that a write without an answer was
-// not applied, and send it again. If the write itself makes servers close the connection, this ends their loops.
+// poisonWrites counts the connections lost during each distinct write. Recipes resend an unanswered write
+// after checking that it was not applied. If the write itself makes servers drop the connection, they would
+// retry forever without this limit.
 type harmfulWrites struct {
 	mu   sync.Mutex
-	cuts map[uint32]writeCuts // by the checksum of the request
+	cuts map[uint32]writeCuts // keyed by request checksum
 }
 
 type writeCuts struct {
 	n    int
-	last int32 // see zkTransport.number
+	last int32 // zkTransport.number of the last connection counted
 }
 
-// admit refuses a write that has cost too many connections. A later call may try it again.
+// admit rejects a write during which too many connections were lost. It then resets the count, so a later
+// call may try again.
 func (h *harmfulWrites) admit(k *call) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -71,7 +74,8 @@ func (h *harmfulWrites) recordOutcome(k *call, out outcome) {
 	}
 }
 
-// onlyChecks reports whether a request is a heartbeat of [Conn.Confirm]. Its lease is its only limit.
+// onlyChecks reports whether a request consists only of checks, like the heartbeat of [Conn.Confirm].
+// Heartbeats are exempt from the limit and may be retried until the lease runs out.
 func (r *request) onlyChecks() bool {
 	multi, ok := r.body.(*wire.MultiRequest)
 	return ok && !slices.ContainsFunc(multi.Ops, func(op wire.MultiOp) bool { return op.Op != wire.OpCheck })

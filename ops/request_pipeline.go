@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// FreshChildren is Sync followed by Children in one round trip: a server answers in order.
+// FreshChildren pipelines Sync and Children, to get an up-to-date child list in one round trip.
 //
 // Most programs want [Conn.Sync] and [Conn.Children].
 func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error) {
@@ -29,8 +29,8 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 	return list.names, wrapError("ls", path, err)
 }
 
-// MultiThenChildren is Multi followed by the children of some znodes, in one round trip. A transaction with a
-// single create2 is sent as that. Children that could not be read are nil.
+// MultiThenChildren applies a transaction and then lists the children of paths, in one round trip. A lone
+// create2 is sent as a plain request. The list is nil for a path that could not be read.
 //
 // Most programs want [Conn.Multi].
 func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths ...string) ([]wire.MultiResult, [][]string, error) {
@@ -42,16 +42,16 @@ func (c *Conn) MultiThenChildren(ctx context.Context, ops []wire.MultiOp, paths 
 	return results, children, err
 }
 
-// MultiThenGet is Multi followed by the data of a znode, in one round trip. The Stat is zero if the znode
-// could not be read. Calls at the same time share the budget of the bulk reads.
+// MultiThenGet applies a transaction and then reads a znode, in one round trip. The Stat is zero if the znode
+// could not be read. Concurrent calls count towards the session's limit on bulk-read replies in flight.
 //
 // Most programs want [Conn.Multi].
 func (c *Conn) MultiThenGet(ctx context.Context, ops []wire.MultiOp, path string) ([]wire.MultiResult, []byte, Stat, error) {
 	return c.multiThenGet(ctx, ops, path, nil)
 }
 
-// MultiThenGetW is [Recipe.MultiThenGet] with the channel of [Conn.GetW]. If the Stat is zero, the channel may
-// get no event.
+// MultiThenGetW is like [Recipe.MultiThenGet], but also sets a watch as [Conn.GetW] does. If the Stat is
+// zero, the channel may never receive an event.
 //
 // Most programs want [Recipe.Multi] and [Conn.GetW].
 func (r *Recipe) MultiThenGetW(ctx context.Context, ops []wire.MultiOp, path string) ([]byte, Stat, <-chan Event, error) {
@@ -74,11 +74,12 @@ func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 	return results, found[0].Data, found[0].Stat, nil
 }
 
-// CreateThenRead creates znodes in one transaction, and then reads the children of the znodes in lists and the data of
-// those in values, in one round trip. It returns what it has found in that order.
+// CreateThenRead creates znodes in one transaction, then reads the children of the paths in lists and the
+// data of the paths in values, all in one round trip. The read results are returned in that order.
 //
-// Several create2 do not wait until the session knows whether its servers have that operation: they are sent as plain
-// creates then. Of a Stat that the servers do not give, the result has the czxid if a parent in lists confirms it.
+// If there are several creates and the server type has not been detected yet, create2 is downgraded to create
+// to avoid waiting for the detection. The servers then return no Stat. Czxid is still filled in if the Pzxid
+// of a parent in lists confirms it.
 //
 // Most programs want [Recipe.Multi].
 func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
@@ -95,10 +96,10 @@ func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lis
 
 func isOnly(ops []wire.MultiOp, op wire.Op) bool { return len(ops) == 1 && ops[0].Op == op }
 
-// followUp is what is read behind a transaction.
+// followUp describes the reads that are pipelined after a transaction.
 type followUp struct {
-	lists, values []string // the znodes whose children are read, and those whose data is
-	watch         *watcher // on the only one of them, or nil
+	lists, values []string // paths to list, and paths whose data to read
+	watch         *watcher // optional; allowed only if there is a single read
 }
 
 // multiThen applies a transaction and then reads znodes. A server answers in order, so the reads see the
@@ -148,8 +149,8 @@ func foundIn(op wire.Op, reply outcome) Found {
 	return v.Found
 }
 
-// fillCzxids gives created znodes the zxid in the header of the reply. The protocol does not promise that this is the
-// transaction's own, so it must also be the last one that has changed the children of a parent.
+// fillCzxids sets missing Czxids of created znodes to the zxid in the reply header. The protocol does not
+// guarantee that this is the transaction's own zxid, so it is used only if it equals the Pzxid of a parent.
 func (s *submission) fillCzxids(parents []Found) {
 	if s.zxid <= 0 || !slices.ContainsFunc(parents, func(f Found) bool { return f.Stat.Pzxid == s.zxid }) {
 		return

@@ -7,14 +7,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// replyClass says what a reply code proves, and so what may happen next.
+// replyClass classifies a reply code by whether the request was executed and whether it may be retried.
 type replyClass int
 
 const (
-	final     replyClass = iota // the request was refused, and would be refused again; it says nothing about a znode
-	answer                      // success, or a fact about a znode
-	temporary                   // the request was not executed, and may be repeated
-	unknown                     // a write may have been applied; only a read may be repeated
+	final     replyClass = iota // permanent rejection, unrelated to the state of a znode
+	answer                      // success, or an error caused by the state of a znode
+	temporary                   // the request was not executed and may be retried
+	unknown                     // a write may have been applied; only reads may be retried
 )
 
 // sessionEffect is what a reply code means for the session.
@@ -22,12 +22,12 @@ type sessionEffect int
 
 const (
 	none      sessionEffect = iota
-	logged                  // a write with this code has gone through the log of a quorum
+	logged                  // a write with this code was logged by a quorum
 	reconnect               // the connection no longer owns the session
-	expired                 // the session has ended
+	expired                 // the session has expired
 )
 
-// replies classifies the codes of replies, and of the entries of a multi. A code that is missing is final.
+// replyCodes classifies the codes of replies and multi results. Unlisted codes are permanent failures.
 var replies = map[wire.Code]struct {
 	class  replyClass
 	effect sessionEffect
@@ -81,12 +81,13 @@ func codeError(code wire.Code) error {
 	return code
 }
 
-// busyError is a reply after which the request may be repeated on the same connection.
+// busyError is a reply after which the request may be retried on the same connection.
 type busyError struct{ code wire.Code }
 
 func (e busyError) Error() string { return e.code.Error() }
 
-// applyReplyCode applies a reply code to the session, and returns the error of the request or entry that has got it.
+// applyReplyCode drops the connection or marks the session as expired if code requires it. It returns the
+// error to report for the request.
 func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	if code == wire.CodeOK {
 		return nil
@@ -109,8 +110,8 @@ func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	return busyError{code}
 }
 
-// multiCode returns the code of the entry that has made a transaction fail, or CodeOK. The entries before that
-// one have CodeOK, and those after it CodeRuntimeInconsistency.
+// multiCode returns the code of the operation that failed a transaction, or CodeOK. In a failed transaction,
+// earlier operations report CodeOK and later ones CodeRuntimeInconsistency.
 func multiCode(reply []byte) wire.Code {
 	d := wire.NewDecoder(reply)
 	code := wire.CodeOK

@@ -10,19 +10,19 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// maxCuts is the number of connections that one request may cost.
+// maxDisconnects is the number of connection losses after which a request is no longer retried.
 const maxCuts = 5
 
 var errCutOften = errtext.New(ErrConnLost, "the connection was lost %d times at this request; nothing was written", maxCuts)
 
-// retryBudget limits the repetitions of one request.
+// retryBudget limits the retries of one request.
 type retryBudget struct {
 	pause await.Backoff
 	cuts  int
-	busy  time.Time // of the first busyError
+	busy  time.Time // time of the first busyError
 }
 
-// mayRepeat reports whether it is safe and useful to send a request again that has failed with err.
+// isRetryable reports whether it is safe and useful to resend a request that failed with err.
 func mayRepeat(err error) bool {
 	_, busy := errors.AsType[busyError](err)
 	return busy || lostConnection(err)
@@ -30,8 +30,8 @@ func mayRepeat(err error) bool {
 
 func lostConnection(err error) bool { return errors.Is(err, errCut) || errors.Is(err, errUnsent) }
 
-// wait returns nil when a request that has failed with err may be sent again. Otherwise it returns the error
-// for the caller.
+// wait backs off if necessary and returns nil if a request that failed with err may be retried. Otherwise it
+// returns the error to report.
 func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	if !mayRepeat(err) {
 		return err
@@ -45,7 +45,7 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 		if a.cuts >= maxCuts {
 			return errCutOften
 		}
-		return nil // reconnects paces the next connection
+		return nil // reconnectLimiter already delays the next connection
 	}
 	if a.busy.IsZero() {
 		a.busy = time.Now()
@@ -56,7 +56,7 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	return ctx.Err()
 }
 
-// repeat calls try with the present connection, and again while its error and the limits allow that.
+// withRetry calls try with the current connection, and retries within the limits of a retryBudget.
 func (c *Conn) repeat(ctx context.Context, try func(*zkTransport) error) error {
 	var tries retryBudget
 	for {

@@ -8,19 +8,19 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// RetryPause is the pause before the first repetition of a failed request. Each further pause is twice as
-// long, up to a limit.
+// RetryPause is the delay before the first retry of a failed request. The delay doubles with each retry, up
+// to a limit.
 const RetryPause = await.FirstPause
 
-// maxFailedAtServer limits the calls of [Retry] that reach a server and get no answer from it.
+// maxFailedAtServer limits the attempts of [Retry] that reach a server but get no result.
 const maxFailedAtServer = 12
 
-// Retry calls f until it succeeds, and returns its last error. It pauses in between, with jitter, for 20 ms at
-// first and half a second at most. It stops when ctx ends, or when again returns false for the error;
-// [Transient] is the usual choice for again. It also stops after 12 calls that have cost a connection or found
-// the server overloaded, because f may be the cause. Calls that reach no server do not count.
+// Retry calls f until it succeeds, with jittered exponential backoff from 20 ms to half a second. It gives up
+// and returns the last error when ctx is done or retryable returns false; [Transient] is the usual choice for
+// retryable. It also gives up after 12 attempts that lost the connection or found the server overloaded,
+// because f may be the cause. Attempts that reach no server do not count.
 //
-// f must be safe to repeat. A write is, if f first checks whether the previous attempt was applied.
+// f must be idempotent. For a write, f should first check whether the previous attempt was applied.
 func Retry(ctx context.Context, retryable func(error) bool, f func() error) error {
 	var pause await.Backoff
 	failed := 0
@@ -35,8 +35,8 @@ func Retry(ctx context.Context, retryable func(error) bool, f func() error) erro
 	}
 }
 
-// withGracePeriod returns a context that ends d after ctx. It lets a pending write finish, so that its outcome is known
-// when the user interrupts the program.
+// withGracePeriod returns a context that is cancelled d later than ctx. It lets an in-flight write finish, so
+// that the outcome is known even if the user interrupts the program.
 func withGracePeriod(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() { time.AfterFunc(d, cancel) })

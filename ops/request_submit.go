@@ -14,16 +14,16 @@ import (
 
 const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"
 
-// submission is a transaction with the reads that follow it in the same round trip. Every create is sent as one,
-// so that none escapes the choice of its ACL. Its paths include the chroot.
+// submission is a transaction and the reads pipelined after it. Every create goes through a submission, so
+// that default ACLs are always applied. Its paths include the chroot.
 type submission struct {
 	txn           []wire.MultiOp
-	plainCreateOp string // if set, the only operation is a create that is sent as a plain request, with this path in the trace
+	plainCreateOp string // if set, txn is one create, sent without a multi and traced with this path
 	reads         []request
 
 	results []wire.MultiResult
-	zxid    int64     // of the transaction, if it was applied
-	replies []outcome // to the reads
+	zxid    int64     // the transaction's zxid, if it was applied
+	replies []outcome // one for each read
 }
 
 // submit sends a submission and stores the replies.
@@ -50,7 +50,7 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 	}
 	changed := choice.recordReplies(s.replies[len(s.reads):])
 	if len(s.results) != len(sent) || s.results[0].Op == wire.OpError {
-		return nil // refused
+		return nil // the transaction failed; s.results has the reason
 	}
 	if changed {
 		choice.correct(ctx, s, sent)
@@ -74,7 +74,7 @@ func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, 
 		reply, err = calls[0].receive(ctx)
 		s.zxid = calls[0].zxid
 		for i := range s.replies {
-			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx) // a failed read must not repeat the transaction
+			s.replies[i].body, s.replies[i].err = calls[1+i].receive(ctx) // a failed read must not cause the transaction to be retried
 		}
 		return err
 	})
@@ -108,7 +108,8 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 	return []wire.MultiResult{{Op: op, Path: made.Path, Stat: stat}}, err
 }
 
-// recordReplies takes the replies for the paths in a.verify. It reports whether the choice rests on a wrong ACL.
+// recordReplies stores the ACLs read for a.verify. It reports whether any differs from the ACL that was
+// assumed.
 func (a *aclChoice) recordReplies(replies []outcome) (changed bool) {
 	for i, path := range a.verify {
 		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)
@@ -124,9 +125,10 @@ func (a *aclChoice) recordReplies(replies []outcome) (changed bool) {
 	return changed
 }
 
-// correct chooses again, and sets the ACLs of the new znodes that have got another one.
+// correct resolves the ACLs again with the verified data, and fixes new znodes that were created with the
+// wrong ACL.
 func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.MultiOp) {
-	ctx = context.WithValue(ctx, fenceKey{}, []fenceLock(nil)) // no transaction can set an ACL
+	ctx = context.WithValue(ctx, fenceKey{}, []fenceLock(nil)) // setACL is not allowed in a multi, so it cannot be fenced
 	a.warnings = nil
 	wanted, err := a.fill(ctx, s.txn)
 	if err == nil {

@@ -14,16 +14,17 @@ import (
 // ScanOptions selects the znodes of a scan and the data that it reads.
 type ScanOptions struct {
 	Stat  bool
-	Data  bool // and the Stat
+	Data  bool // implies Stat
 	ACL   bool
-	Depth int // levels below the root; 0 is all
+	Depth int // maximum levels below the root; 0 means no limit
 
-	// HideKeepers leaves out the children zooctl_keep__2147483647, also from Stat.NumChildren. Such a keeper stops the
-	// servers from deleting the path of a lock that has got a value.
+	// HideKeepers omits placeholder ("keeper") znodes from the results and from Stat.NumChildren. A
+	// placeholder is a child named zooctl_keep__2147483647. It stops the servers from deleting a lock's
+	// container znode once that holds a value. The name is unrelated to ClickHouse Keeper.
 	HideKeepers bool
 }
 
-// Visit is a znode of a scan. If Err is set, the znode exists but could not be read.
+// Visit is one znode yielded by a scan. If Err is set, the znode exists but could not be read.
 type Visit struct {
 	Path  string
 	Depth int // 0 is the root
@@ -31,18 +32,19 @@ type Visit struct {
 	ACL []wire.ACL
 }
 
-// Scan visits the subtree at root, parents before children, sorted by name. It reads ahead with many znodes in
-// a request, also while the caller works on those that it has, and keeps no more than those and their siblings in
-// memory. It skips znodes that are deleted during the scan, but root must exist. An error ends the scan.
+// Scan visits the subtree at root, parents before children and siblings sorted by name (but see "Context
+// options" in the package documentation). It reads ahead in batches, concurrently with the caller, and keeps
+// only those znodes and their siblings in memory. It skips znodes that are deleted during the scan, but root
+// must exist. The scan stops after yielding an error.
 //
-// It waits for about 16 MiB of replies at most; see also [WithPace].
+// At most about 16 MiB of replies are in flight at a time. See also [WithPace].
 func (c *Conn) Scan(ctx context.Context, root string, opts ScanOptions) iter.Seq2[Visit, error] {
 	return c.ScanSome(ctx, root, opts, nil)
 }
 
-// ScanSome is [Conn.Scan] for a part of the subtree. choose gets the children of a znode, in no order, and returns
-// those to visit; it must not change the list. It runs ahead of the visits, on another goroutine. A nil choose
-// takes all.
+// ScanSome is like [Conn.Scan], but can prune the subtree. choose receives the unsorted children of a znode
+// and returns the ones to visit; it must not modify its argument. It runs on another goroutine, ahead of the
+// iteration. If choose is nil, all children are visited.
 //
 // Most programs want [Conn.Scan].
 func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choose func(path string, children []string) []string) iter.Seq2[Visit, error] {
@@ -55,13 +57,13 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 		s := scan{c: c, opts: opts, choose: choose, order: zpath.OrderOf(ctx), waiting: []pending{{path: root}}}
 		batches := make(chan []*Visit)
 		var failed error
-		go func() { // ends with the scan, or with ctx
+		go func() { // exits when the scan is complete or ctx is cancelled
 			defer close(batches)
 			failed = s.run(ctx, batches)
 		}()
 		defer func() {
 			cancel()
-			for range batches { // until the goroutine has ended
+			for range batches { // wait for the goroutine to exit
 			}
 		}()
 		for batch := range batches {
@@ -79,14 +81,14 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 	}
 }
 
-// Limits for reading ahead. The number of znodes depends on the size of their values and the number of their
-// children. One such batch is read while the caller has another.
+// Read-ahead limits. The number of znodes in a batch depends on their value sizes and child counts. One batch
+// is read while the caller processes the previous one.
 const (
 	maxAhead   = 4000
-	namesAhead = 16000 // if only names are read: each batch starts with small requests, to sample the lists
+	namesAhead = 16000 // higher limit for names only, as each batch starts slowly to sample list sizes
 	aheadBytes = 8 << 20
-	firstCost  = aheadBytes / 240 // assumed bytes of a znode before any of its level was read
-	costMemory = 256              // approximate number of cheap znodes after which a costly one is forgotten
+	firstCost  = aheadBytes / 240 // assumed znode size for a level that has not been read yet
+	costMemory = 256              // roughly how many small znodes it takes to forget a large one
 
 	pendingBytes = 250 // memory of a znode that was read, besides its path and data
 )
@@ -103,14 +105,14 @@ type scan struct {
 	c       *Conn
 	opts    ScanOptions
 	choose  func(path string, children []string) []string
-	order   func(x, y string) int // nil is that of bytes
-	costs   []int                 // by level: typical bytes of a znode, with its list of children
-	waiting []pending             // znodes to visit, the next one last
+	order   func(x, y string) int // nil means byte order
+	costs   []int                 // estimated bytes per znode at each depth, including its child list
+	waiting []pending             // stack of znodes to visit
 	paths   pathBlock
-	sizes   valueSample // of the latest znodes, if the scan reads only the Stat
+	sizes   valueSample // recent value sizes, if the scan reads only Stats
 }
 
-// run passes on the znodes in batches.
+// run reads the subtree and sends the znodes to batches.
 func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
 	for len(s.waiting) > 0 {
 		if err := s.advance(ctx); err != nil {
@@ -157,7 +159,8 @@ func (s *scan) cost(depth int) int {
 	return firstCost
 }
 
-// updateCost updates the cost of a level. It falls slowly, because a few small znodes may precede large ones.
+// updateCost updates the size estimate for a level. The estimate decays slowly, because a few small znodes
+// may precede large ones.
 func (s *scan) updateCost(depth, bytes int) {
 	for len(s.costs) <= depth {
 		s.costs = append(s.costs, 0)
@@ -213,13 +216,13 @@ func (s *scan) advance(ctx context.Context) error {
 	return nil
 }
 
-// pushChildren puts the children of a znode that was read in front of those that wait.
+// pushChildren pushes the children of a znode that has been read onto the stack.
 func (s *scan) pushChildren(p pending) {
 	bytes := len(p.visit.Data)
 	names := p.visit.Children
 	if s.choose != nil && len(names) > 0 {
 		names = s.choose(p.path, names)
-		for _, name := range p.visit.Children { // the list takes memory, whichever are chosen
+		for _, name := range p.visit.Children { // the full list stays in memory, even if few children are chosen
 			bytes += len(name)
 		}
 	}
@@ -236,10 +239,10 @@ func (s *scan) pushChildren(p pending) {
 	s.updateCost(p.depth, bytes)
 }
 
-// pathBlock makes paths of which several share their memory: one kept path keeps a block.
+// pathArena allocates path strings from shared blocks. Retaining one path keeps its whole block alive.
 type pathBlock struct{ strings.Builder }
 
-// join is [Join].
+// join is like [Join], but allocates from the arena.
 func (b *pathBlock) join(parent, name string) string {
 	const blockBytes = 4 << 10
 	if need := len(parent) + 1 + len(name); b.Cap()-b.Len() < need {

@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fill reads znodes, and returns them in their order. It leaves out some, but not the first, if
-// the values take too much memory.
+// fill reads the given znodes and returns them in the same order. If the values take too much memory, it
+// leaves some znodes out, but never the first.
 func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := reader{c: s.c}
 	if s.opts.ACL { // first, because its Stat gives the size of the value
@@ -17,7 +17,7 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 			return nil, err
 		}
 	}
-	var checked, unchecked []*Visit // by whether the server has checked the permission to read
+	var checked, unchecked []*Visit // split by whether the server has checked READ permission
 	switch {
 	case s.opts.Data:
 		all, err = s.readValues(ctx, all)
@@ -40,7 +40,7 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 		return all, r.checkReadable(ctx, filter(unchecked, s.atLastLevel))
 	}
 	for _, v := range unchecked {
-		v.Stat = Stat{} // only some requests bring it
+		v.Stat = Stat{} // be consistent: only some request types return a Stat
 	}
 	return all, nil
 }
@@ -49,11 +49,11 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 // values are small.
 const (
 	smallValueBytes = 2 << 10 // on average
-	enoughSizes     = 200     // znodes whose sizes are a reason to expect the same of the next ones
+	enoughSizes     = 200     // minimum sample for predicting the next value sizes
 )
 
-// readStats reads the Stat of znodes. While those before them had small values it reads the values too, and drops
-// them. It returns the znodes that it has read with their values, and the others.
+// readStats reads the Stats of znodes. If recent values were small, it uses multiRead and discards the
+// values. It returns the znodes that were read this way separately from the rest.
 func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without []*Visit, err error) {
 	r := reader{c: s.c}
 	without = all
@@ -81,7 +81,7 @@ func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without 
 
 func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >= s.opts.Depth }
 
-// readValues reads values until there are enough, and returns their znodes.
+// readValues reads values up to the read-ahead limit, and returns the znodes that it has read.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	r := reader{c: s.c}
 	if err := r.readSizes(ctx, all); err != nil {
@@ -98,13 +98,14 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
-	if i := slices.Index(p.unread, all[0]); i >= 0 { // the scan cannot go on without it
+	if i := slices.Index(p.unread, all[0]); i >= 0 { // the scan needs the first znode to make progress
 		p.unread = slices.Delete(slices.Clone(p.unread), i, i+1)
 		if err := r.readEach(ctx, all[:1], wire.OpGetData); err != nil {
 			return nil, err
 		}
 	}
-	// An ACL must not be older than the Stat with which callers detect changes.
+	// Reread ACLs that changed meanwhile. Callers use the Stat to detect changes, so the ACL must not be
+	// older than the Stat.
 	var stale []*Visit
 	for i, v := range all {
 		if s.opts.ACL && (v.Stat.Aversion != atACL[i].Aversion || v.Stat.Czxid != atACL[i].Czxid) {
@@ -121,8 +122,9 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 	return all, r.readEach(ctx, stale, wire.OpGetACL)
 }
 
-// checkReadable marks the znodes that may not be read: many servers give the Stat to every client. It asks for
-// the list of children or for the value, whichever is shorter. Nearly always one of them is empty.
+// checkReadable marks the znodes that the session may not read. Having a Stat proves nothing, because many
+// servers return it without a permission check. checkReadable requests the child list or the value, whichever
+// is smaller; one of them is nearly always empty.
 func (r reader) checkReadable(ctx context.Context, all []*Visit) error {
 	copies := make([]Visit, len(all))
 	byRead := make(map[wire.Op][]*Visit)

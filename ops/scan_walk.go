@@ -11,13 +11,13 @@ type Entry struct {
 	Path     string   `json:"path" yaml:"path"`
 	Name     string   `json:"name" yaml:"name"`
 	Stat     *Stat    `json:"stat,omitempty" yaml:"stat,omitempty"` // only on request, and if it could be read
-	Children []*Entry `json:"-" yaml:"-"`                           // only in a tree
+	Children []*Entry `json:"-" yaml:"-"`                           // set only when a subtree is walked
 }
 
 // WalkOptions selects the znodes of a walk and the data that it reads.
 type WalkOptions struct {
-	Stat  bool // the Stat of every znode
-	Depth int  // levels below the root; 0 is all
+	Stat  bool // read the Stat of every znode
+	Depth int  // maximum levels below the root; 0 means no limit
 }
 
 // Walk reads the subtree at root, sorted by name. It skips znodes that are deleted during the walk, but root
@@ -25,7 +25,7 @@ type WalkOptions struct {
 // others.
 func (c *Conn) Walk(ctx context.Context, root string, opts WalkOptions) (*Entry, error) {
 	var failures Failures
-	var above []*Entry // the last znode and its parents
+	var above []*Entry // stack of the last znode and its ancestors
 	for v, err := range c.Scan(ctx, root, ScanOptions{Stat: opts.Stat, Depth: opts.Depth}) {
 		if err != nil {
 			return nil, err

@@ -31,8 +31,8 @@ func AdminCommand(ctx context.Context, server string, port int, command string) 
 	return text, nil
 }
 
-// Page returns a page of the web server on a ZooKeeper server's host. It uses no proxy and follows no
-// redirect, so the answer comes from this host.
+// Page fetches an HTTP page from the given port on a ZooKeeper server's host. It uses no proxy and follows no
+// redirects, so the response always comes from that host.
 func Page(ctx context.Context, server string, port int, path string) ([]byte, error) {
 	host, _, err := net.SplitHostPort(server)
 	if err != nil {

@@ -23,7 +23,7 @@ type Client struct {
 	Address     string
 	Session     int64 // 0 for a connection without a session, such as a monitor that sends a four-letter word
 	Since       time.Time
-	Timeout     time.Duration // of the session
+	Timeout     time.Duration // session timeout
 	Received    int64         // requests, including pings
 	Sent        int64
 	Outstanding int64
@@ -85,9 +85,11 @@ func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) 
 	return parseConnections(answer)
 }
 
-// A line of cons describes a client: "
-// /127.0.0.1:33262[1](queued=0,recved=6,sent=6,sid=0x100010ff9c00001,lop=PING,…)". ClickHouse Keeper
-// writes neither the slash nor the brackets.
+// consLine matches one client in the output of cons:
+//
+//	/127.0.0.1:33262[1](queued=0,recved=6,sent=6,sid=0x100010ff9c00001,lop=PING,…)
+//
+// ClickHouse Keeper omits the slash and the brackets.
 var consLine = lazyregexp.New(`(?m)^\s*/?([^\n(]+:\d+)(?:\[[0-9a-f]+\])?\(([^\n]*)\)\r?$`)
 
 // parseCons parses the answer to cons.
@@ -106,8 +108,8 @@ func parseClient(address, fields string) Client {
 		n, _ := strconv.ParseInt(value, 10, 64) // only numeric fields use n
 		switch key {
 		case "sid":
-			id, _ := strconv.ParseUint(strings.TrimPrefix(value, "0x"), 16, 64) // 0 for none
-			if int64(id) != -1 {                                                // ClickHouse Keeper's id for none
+			id, _ := strconv.ParseUint(strings.TrimPrefix(value, "0x"), 16, 64) // 0 if there is no session
+			if int64(id) != -1 {                                                // ClickHouse Keeper uses -1 for no session
 				c.Session = int64(id)
 			}
 		case "lop":

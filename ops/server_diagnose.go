@@ -17,7 +17,7 @@ import (
 // ErrNoQuorum means that a server runs but is not part of a quorum.
 var ErrNoQuorum = errors.New("it runs but serves no requests: it has not found a quorum of the ensemble")
 
-// The other reasons why a server opens no session.
+// Other reasons why a server fails to open a session.
 var (
 	errNoAnswer = errors.New("no answer to the connection")
 	errMute     = errors.New("it accepts the connection and does not answer")
@@ -29,7 +29,7 @@ var (
 const (
 	// tlsAlert is the start of a TLS alert.
 	tlsAlert = 0x1503
-	// diagnosisTime limits each request to a server that opens no session.
+	// diagnosisTimeout limits each diagnostic probe of a server.
 	diagnosisTime = time.Second
 	maxWord       = 4 << 10 // maximum length of the answer to a four-letter word, in bytes
 )
@@ -38,11 +38,11 @@ const (
 // ZooKeeper does that in several cases without a message.
 func (f *serverSearch) whyClosed(a *attempt) error {
 	if known := a.knownClose(); !a.mayDiagnose && (known != nil || f.existing) {
-		return cmp.Or(known, errClosed) // each request needs another connection
+		return cmp.Or(known, errClosed) // skip the probes, each of which needs a new connection
 	}
 	secure := a.credentials.tls
 	text := srvr(f.ctx, a.server, a.addr, secure)
-	if text == "" && !f.existing { // an existing session has used this port
+	if text == "" && !f.existing { // for an existing session, the port is known to work
 		if secure == nil && speaksTLS(f.ctx, a.addr) {
 			return ErrNeedsTLS
 		}
@@ -65,7 +65,7 @@ func (f *serverSearch) whyClosed(a *attempt) error {
 	return errClosed
 }
 
-// isBehind reports whether an answer to srvr names an earlier transaction than seen.
+// isBehind reports whether the zxid in a srvr response is lower than seen.
 func isBehind(srvr string, seen int64) bool {
 	_, rest, _ := strings.Cut(srvr, "\nZxid: ")
 	number, _, complete := strings.Cut(rest, "\n")
@@ -83,7 +83,8 @@ func (a *attempt) knownClose() error {
 	return nil
 }
 
-// srvr returns the answer of a server to srvr, the word that is always allowed, or "".
+// querySrvr sends the four-letter word srvr, which is always allowed. It returns the response, or "" on
+// failure.
 func srvr(ctx context.Context, server, addr string, secure *TLS) string {
 	ctx, cancel := context.WithTimeout(ctx, diagnosisTime)
 	defer cancel()
@@ -91,8 +92,9 @@ func srvr(ctx context.Context, server, addr string, secure *TLS) string {
 	return text
 }
 
-// speaksTLS reports whether a server answers a TLS handshake, even with a refusal. A server without TLS closes
-// the connection at once. Java takes seconds for its first handshake.
+// speaksTLS reports whether a server responds to a TLS handshake, even with an alert. A timeout also counts:
+// a plaintext server closes the connection immediately, whereas Java can take seconds for its first
+// handshake.
 func speaksTLS(ctx context.Context, addr string) bool {
 	ctx, cancel := context.WithTimeout(ctx, diagnosisTime)
 	defer cancel()

@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Znodes that show the kind of server.
+// Znodes that identify the server implementation.
 const (
 	ensembleConfig = "/zookeeper/config" // lists the servers, since ZooKeeper 3.5
-	keeperRoot     = "/keeper"           // the rest is ClickHouse Keeper's
+	keeperRoot     = "/keeper"           // this and the following exist only on ClickHouse Keeper
 	keeperConfig   = keeperRoot + "/config"
 	keeperVersion  = keeperRoot + "/api_version"
 	keeperFlags    = keeperRoot + "/feature_flags"
@@ -24,7 +24,7 @@ const (
 	keeperMultiRead = 0x40 // in the first byte of keeperFlags
 )
 
-// addedIn has the operations that ZooKeeper 3.4 lacks, each with the x of the release 3.x that added it.
+// addedIn maps each operation that ZooKeeper 3.4 lacks to the minor version of the 3.x release that added it.
 var addedIn = map[wire.Op]int{
 	wire.OpCreate2: 5, wire.OpCreateContainer: 5, wire.OpCreateTTL: 5, wire.OpReconfig: 5,
 	wire.OpMultiRead: 6, wire.OpAddWatch: 6, wire.OpGetAllChildrenNumber: 6, wire.OpGetEphemerals: 6,
@@ -41,28 +41,29 @@ const (
 	kindKeeper
 )
 
-// abilities is what a session has learnt about its servers.
+// serverFeatures records which operations the session's servers support.
 //
-// Trying an operation is not always safe: ZooKeeper 3.4.5 never answers an unknown one, and Keeper closes the
-// connection, which ends the session. So these two are recognised first. Later ZooKeepers refuse the operation.
+// Simply trying an operation is not always safe. ZooKeeper 3.4.5 never replies to an unknown operation, and
+// ClickHouse Keeper closes the connection, which loses the session. These two are therefore detected in
+// advance. Later ZooKeeper releases reply with an error.
 type abilities struct {
-	probing chan struct{} // holds a token while the kind is read
+	probing chan struct{} // semaphore held while the server kind is being detected
 
 	mu   sync.Mutex
 	kind serverKind
 	ops  map[wire.Op]*ability // for each operation in addedIn
 }
 
-// ability is what is known about one operation.
+// opSupport tracks whether the servers support one operation.
 type ability struct {
-	unsupportedErr  error // why it is not sent
+	unsupportedErr  error // if set, returned instead of sending the operation
 	answered        bool
-	lostConnections int // connections that were lost at it
+	lostConnections int // connections lost while the operation was in flight
 	lastCut         *zkTransport
 }
 
-// cutsOfUnknownOp is the number of lost connections after which an operation without any answer counts as
-// unknown to the server.
+// unsupportedAfterDisconnects is the number of connection losses after which an operation that has never been
+// answered is considered unsupported.
 const cutsOfUnknownOp = 3
 
 func newAbilities() *abilities {
@@ -76,8 +77,9 @@ func newAbilities() *abilities {
 // lastReplaced is the last session of this process that its servers could not resume.
 var lastReplaced atomic.Pointer[Conn]
 
-// inherit continues with what lastReplaced has learnt about the same servers. There an unknown operation costs the
-// session, so no session alone reaches cutsOfUnknownOp.
+// inherit copies the feature state from lastReplaced if that session used the same servers. On servers that
+// cannot resume sessions, every connection loss also loses the session, so no single session would reach
+// unsupportedAfterDisconnects.
 func (a *abilities) inherit(servers []string) {
 	last := lastReplaced.Load()
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
@@ -94,7 +96,7 @@ func (a *abilities) inherit(servers []string) {
 	}
 }
 
-// newestOp returns the operation of a request that the fewest servers know.
+// newestOp returns the operation in a request that needs the newest server version.
 func (r *request) newestOp() wire.Op {
 	newest := r.op
 	if multi, ok := r.body.(*wire.MultiRequest); ok {
@@ -145,7 +147,7 @@ func (a *abilities) knownKind() serverKind {
 	return a.kind
 }
 
-// probe recognises the server by its own znodes. Four-letter words would need another connection.
+// probe detects the server kind from its built-in znodes. A four-letter word would need another connection.
 func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
 	read := func(op wire.Op, path string) request {
 		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
@@ -188,8 +190,8 @@ func unlessAboutZnode(err error) error {
 	return err
 }
 
-// limitToKeeper keeps the operations of ZooKeeper 3.4, and multiRead if the flags announce it. Reconfig has no
-// fallback, so it is tried.
+// limitToKeeper restricts the session to the operations of ZooKeeper 3.4, plus multiRead if ClickHouse
+// Keeper's feature flags include it. Reconfig stays enabled because it has no fallback.
 func (a *abilities) limitToKeeper(flags []byte) {
 	multiRead := len(flags) > 0 && flags[0]&keeperMultiRead != 0
 	for op, known := range a.ops {
@@ -199,7 +201,8 @@ func (a *abilities) limitToKeeper(flags []byte) {
 	}
 }
 
-// limitToBefore removes the operations of the release 3.minor, and of later ones.
+// limitToBefore marks the operations added in release 3.minor or later as unsupported, unless they have been
+// answered before.
 func (a *abilities) limitToBefore(minor int) {
 	for op, known := range a.ops {
 		if addedIn[op] >= minor && !known.answered {
@@ -208,24 +211,25 @@ func (a *abilities) limitToBefore(minor int) {
 	}
 }
 
-// recordAbility records what the outcome of a call shows about the server.
+// recordOpSupport updates the known server features from the outcome of a call.
 func (k *call) recordAbility(out outcome) {
 	op := k.newestOp()
 	if addedIn[op] == 0 {
 		return
 	}
-	// Servers that know the operations of 3.5 give the same code if their configuration turns one off.
+	// For a 3.5 operation this code does not reveal the version: servers also return it if the feature is
+	// disabled.
 	refused := out.code == wire.CodeUnimplemented && addedIn[op] > 5
 	if refused {
 		k.s.refusedOp.Store(true)
-		defer k.s.closeWithError() // the server closes the connection next, so a write on it would have no known outcome
+		defer k.s.closeWithError() // the server is about to hang up, which would leave a later write's outcome unknown
 	}
 	a := k.s.c.can
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch known := a.ops[op]; {
 	case refused:
-		known.answered = false // during an upgrade, another server may have known it
+		known.answered = false // during a rolling upgrade, a newer server may have answered it
 		a.limitToBefore(addedIn[op])
 	case out.err == nil:
 		known.answered = true
@@ -238,8 +242,8 @@ func (k *call) recordAbility(out outcome) {
 	}
 }
 
-// EnsembleConfig returns the list of the ensemble's servers as they store it, whatever the chroot. It is empty
-// on a standalone server. ZooKeeper 3.4 stores none: [ErrUnsupported].
+// EnsembleConfig returns the raw ensemble configuration, regardless of the chroot. It is empty on a
+// standalone server. On ZooKeeper 3.4, EnsembleConfig fails with [ErrUnsupported].
 func (c *Conn) EnsembleConfig(ctx context.Context) ([]byte, Stat, error) {
 	path := ensembleConfig
 	switch kind, err := c.serverKind(ctx); {

@@ -10,17 +10,18 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// maxWords is the maximum length of a page or of an answer to a four-letter word, in bytes. Each client takes
-// a few hundred bytes in the answer to cons.
+// maxAdminResponse is the maximum size in bytes of an HTTP page or a four-letter word response. The output of
+// cons takes a few hundred bytes per client.
 const maxWords = 64 << 20
 
 // ErrWordNotAllowed means that the configuration of a server does not allow a four-letter word.
 var ErrWordNotAllowed = errors.New("4lw.commands.whitelist does not allow it")
 
-// errNoText is how ClickHouse Keeper refuses a word, and ZooKeeper one that it does not know.
+// errEmptyResponse reports an empty response. ClickHouse Keeper sends one for a disallowed word, and
+// ZooKeeper for an unknown word.
 var errNoText = errtext.New(ErrWordNotAllowed, "the server gave no answer: it does not know or allow this word")
 
-// The answers of servers to words that they do not execute.
+// Parts of the responses with which servers reject a four-letter word.
 const (
 	notServing = "not currently serving requests"
 	notAllowed = "is not executed because it is not in the whitelist"

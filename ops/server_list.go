@@ -13,7 +13,7 @@ import (
 // DefaultPort is the client port of a ZooKeeper server.
 const DefaultPort = "2181"
 
-// errCredentials does not repeat its input, which may be a secret.
+// errCredentials does not quote the input, which may contain a password.
 var errCredentials = errors.New("a server's address holds no user and no password: --auth adds an identity to the session")
 
 // ParseServers parses a connection string like ZooKeeper's clients: HOST[:PORT],…[/chroot]. The chroot is ""
@@ -104,9 +104,9 @@ func parseServer(s string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// splitIPv6 parses an IPv6 address without brackets, or returns "". In ::1:2181 the last group is a port, as
-// in ZooKeeper's own client. In an address that can belong to a network, the last group is a port only if it
-// is the default port or cannot be anything else.
+// splitIPv6 parses an IPv6 address that is not in the form [HOST]:PORT, and returns "" for other input. In
+// ::1:2181 the last group is a port, as in ZooKeeper's own client. After a non-loopback address, the last
+// group is a port only if it is the default port or cannot be part of the address.
 func splitIPv6(s string) (host, port string) {
 	if strings.Contains(s, "]:") {
 		return "", ""

@@ -8,10 +8,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// With readonlymode.enabled, a server without a quorum still answers reads, to clients that ask for that. Only
-// that server knows such a session, and only until the connection ends.
+// With readonlymode.enabled, a server without a quorum still serves reads to clients that opt in. Such a
+// session exists only on that server, and only until the connection is closed.
 
-// readOnlyMode is in the answer of such a server to srvr.
+// readOnlyMode appears in the srvr response of a read-only server.
 const readOnlyMode = "Mode: read-only"
 
 var (
@@ -26,8 +26,8 @@ func (c *Conn) onReadOnlyServer() bool {
 	return c.session.ReadOnly
 }
 
-// awaitQuorum ends a session with a read-only server once another server has a quorum, so that a watch does not
-// stay with old data.
+// awaitQuorum abandons a session on a read-only server once any server has a quorum, so that watchers are not
+// left with stale data.
 func (c *Conn) awaitQuorum() {
 	for await.Pause(c.ctx, diagnosisInterval) {
 		secure := c.renewal.read(nil).tls

@@ -20,7 +20,7 @@ var reconfigErrors = map[wire.Code]error{
 
 // Reconfig changes the servers of the ensemble. joining lists servers to add or replace, each as
 // "server.4=host:2888:3888;2181"; leaving lists the numbers of servers to remove. It fails with
-// [ErrBadVersion] if version is not the present version of the configuration. It returns the new
+// [ErrBadVersion] if version is not the current version of the configuration. It returns the new
 // configuration.
 func (c *Conn) Reconfig(ctx context.Context, joining, leaving string, version int64) (string, error) {
 	return c.reconfig(ctx, &wire.ReconfigRequest{Joining: joining, Leaving: leaving, Config: version})

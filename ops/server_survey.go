@@ -6,9 +6,10 @@ import (
 	"sync"
 )
 
-// Survey prepares the creation of containers. It recognises the servers, and returns those of paths that do not
-// exist, in one round trip that the caller can share with another request. It is only a hint: it ignores failures, and
-// sends nothing once the session knows its servers.
+// Survey is an optimization for callers that are about to create container znodes. It detects the server kind
+// and returns the paths that do not exist, in one round trip that can overlap with another request. The
+// result is only a hint: Survey ignores errors, and returns nil without a request if the server kind is
+// already known.
 //
 // Most programs want [Conn.Exists].
 func (r *Recipe) Survey(ctx context.Context, paths ...string) (missing []string) {

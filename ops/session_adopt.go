@@ -11,10 +11,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// errReplaced is how ClickHouse Keeper answers every request for an existing session.
+// errReplaced means that the server opened a new session instead of resuming the old one, as ClickHouse
+// Keeper always does.
 var errReplaced = fmt.Errorf("%w: the server has answered with another session", ErrSessionExpired)
 
-// checkSession returns an error unless a server has granted the session id; 0 is a new one.
+// checkSession verifies that resp grants the session with the given ID. An ID of 0 accepts any new session.
 func checkSession(resp wire.ConnectResponse, id int64) error {
 	switch {
 	case resp.SessionID == 0 || resp.Timeout <= 0:
@@ -25,7 +26,7 @@ func checkSession(resp wire.ConnectResponse, id int64) error {
 	return nil
 }
 
-// adopt makes the connection of an attempt that of the session.
+// adopt installs the connection of a successful attempt as the session's live connection.
 func (s *zkTransport) adopt(a *attempt) error {
 	c := s.c
 	if err := checkSession(a.resp, c.SessionID()); err != nil {
@@ -81,7 +82,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 func (s *zkTransport) firstRequests() []byte {
 	var frames []byte
 	for _, id := range s.c.auth() {
-		if !id.isSASL() { // sent by the attempt
+		if !id.isSASL() { // SASL was already done during the handshake
 			frames = append(frames, authFrame(id)...)
 		}
 	}

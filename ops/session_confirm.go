@@ -11,30 +11,30 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// confirmations is what the session knows about its timeout at the servers.
+// confirmations tracks how much of the session timeout may have elapsed on the servers.
 type confirmations struct {
 	leasetime.Ledger
-	asked atomic.Pointer[zkTransport] // the connection on which findObservers has got an answer
+	asked atomic.Pointer[zkTransport] // the connection on which findObservers last succeeded
 }
 
-// Elapsed returns the maximum part of the session timeout that may have passed at the servers. They keep the
-// session at least for the rest. Only acknowledged writes of the session reduce it, see [Conn.Confirm]. It
-// includes the time when the machine sleeps.
+// Elapsed returns an upper bound on how much of the session timeout has elapsed on the servers. The session
+// cannot expire before the remainder has passed. Only acknowledged writes reduce the value; see
+// [Conn.Confirm]. It includes time during which the machine was suspended.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.confirmed.Since() }
 
-// SuspectAfter returns the value of [Conn.Elapsed] from which on the servers may not be hearing from the
-// session: half of its timeout, or three quarters if the ensemble has observers. A session that is confirmed
-// every eighth of its timeout stays below.
+// SuspectAfter returns the threshold of [Conn.Elapsed] at which the servers may have lost contact with the
+// session. It is half the session timeout, or three quarters if the ensemble has observers. A session that is
+// confirmed every eighth of its timeout stays below the threshold.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Doubt() }
 
-// Steady reports whether [Conn.Elapsed] is as low as that of a holder on healthy servers, and stays so if
-// [Conn.Confirm] is called when it is due.
+// Steady reports whether the session has its full safety margin: [Conn.Elapsed] is as low as is normal for a
+// lock holder on healthy servers, and will stay low if [Conn.Confirm] is called on schedule.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
 
 // ConfirmIn returns the time until [Conn.Confirm] is due. It is negative if that time has passed.
@@ -45,10 +45,11 @@ func (c *Conn) ConfirmIn() time.Duration {
 	return c.confirmed.Due(now) - now
 }
 
-// Confirm makes a quorum check that znodes exist. That also proves that the session exists, and reduces
-// [Conn.Elapsed]. It fails with [ErrNoNode] if a znode does not exist.
+// Confirm sends a heartbeat: a transaction in which a quorum checks that the given znodes exist. Success also
+// proves that the session is alive, and reduces [Conn.Elapsed]. It fails with [ErrNoNode] if a znode is
+// missing.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).Report() { // below that, observers make no difference
 		c.findObservers(ctx)

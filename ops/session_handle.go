@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// SessionHandle contains the data with which another process can close a session. It is as secret as a password.
+// SessionHandle contains everything that another process needs to close a session. Treat it like a password.
 type SessionHandle struct {
 	Servers  []string
 	Session  int64
@@ -24,7 +24,7 @@ type SessionHandle struct {
 
 	// Servers may require an identity on every connection.
 	SASL     []Auth `json:",omitempty"`
-	Auth     []Auth `json:",omitempty"` // of the other schemes
+	Auth     []Auth `json:",omitempty"` // identities other than SASL
 	Kerberos []byte `json:",omitempty"` // the settings and the tickets, in a private format
 }
 
@@ -44,8 +44,8 @@ func (c *Conn) SessionHandle() SessionHandle {
 	return t
 }
 
-// End closes the session and returns when its ephemeral znodes are deleted. It tries the servers in turn until
-// ctx ends. It moves the session away from its owner, which must have ended.
+// End closes the session and returns once its ephemeral znodes are deleted. It tries the servers in turn
+// until ctx is done. End takes over the session, so the original owner must no longer be using it.
 func (t SessionHandle) End(ctx context.Context) error {
 	login := kerberos.Restore(t.Kerberos)
 	files := renewalOf(t.TLS, slices.Concat(t.SASL, t.Auth))
@@ -74,8 +74,9 @@ func (t SessionHandle) with(c credentials) SessionHandle {
 	return t
 }
 
-// EndPrevious ends a session that c replaces, through the server of c. A session that was closed during an
-// outage would otherwise keep its ephemeral znodes for a whole timeout after the servers are back.
+// EndPrevious closes an earlier session that c replaces, using c's server. If Close was called during an
+// outage, the servers never saw it, and would keep the ephemeral znodes for a full session timeout after they
+// recover.
 func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, DefaultConnectTimeout)
 	defer cancel()
@@ -107,7 +108,7 @@ func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
 	a := &attempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
-	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers close a session without a login, too
+	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers allow closing a session without a login
 	if err := a.handshake(&hello, t.SASL); isClosed(err) {
 		return errClosed
 	} else if err != nil {
@@ -129,7 +130,7 @@ func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos
 	if _, err := nc.Write(frames); err != nil {
 		return err
 	}
-	// The reply comes after the end of the session; events of its watches may come before.
+	// The reply arrives once the session is closed. Skip any watch events before it.
 	for {
 		frame, err := wire.ReadFrame(a.br, maxReply, nil)
 		if err != nil {

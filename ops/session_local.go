@@ -11,9 +11,10 @@ import (
 var errLocalSession = errtext.New(wire.CodeEphemeralOnLocalSession,
 	"this server keeps local sessions, which cannot have ephemeral znodes; set localSessionsUpgradingEnabled=true in its zoo.cfg")
 
-// refusesEphemerals reports whether the session is a local one that the server does not upgrade. Inside a transaction
-// Apache ZooKeeper then answers that the session has expired; only a plain create gets the true reason. This one
-// cannot succeed, since its parent does not exist.
+// rejectsEphemerals reports whether this is a local session that the server will not upgrade. In that case,
+// Apache ZooKeeper answers an ephemeral create inside a transaction with "session expired"; only a plain
+// create returns the real error. The probe sent here never creates anything, because its parent does not
+// exist.
 func (s *zkTransport) refusesEphemerals() bool {
 	ctx, cancel := context.WithTimeout(s.c.ctx, s.c.cfg.ConnectTimeout)
 	defer cancel()

@@ -6,18 +6,19 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// disposal is the state of a session that its command can do without: see [session.Disposable]. The Conn outlives
-// it: the next request, such as a repetition after a lost reply, opens a new session. Conn.mu guards it.
+// oneShotState is the state of a one-shot session; see [session.OneShot]. The Conn outlives such a session:
+// the next request, such as a retry after a lost reply, opens a new one. The fields are guarded by Conn.mu.
 type disposal struct {
-	allowed  bool          // a request has been sent under such a context
-	done     bool          // the first session has ended; the second one ends as any other does
-	closedOn *zkTransport  // has sent the close behind a read, and takes no more requests
-	wanted   chan struct{} // while there is no session: closed by the first request that needs one
+	allowed  bool          // a request has been sent with a one-shot context
+	done     bool          // the first session is over; the second will not be replaced
+	closedOn *zkTransport  // connection that has pipelined closeSession and accepts no more requests
+	wanted   chan struct{} // non-nil between sessions; closed when a request needs a new session
 }
 
-// closesBehind reports whether the session is to be closed behind requests. The reply to that close is awaited all the
-// same: Apache ZooKeeper 3.8 logs a stack trace for each client that hangs up before it. It never travels behind a
-// write: a server may throttle that and still carry out the close, which takes away the lock that a repetition needs.
+// shouldPipelineClose reports whether to send closeSession together with requests. Close still waits for the
+// reply, because Apache ZooKeeper 3.8 logs a stack trace for each client that hangs up earlier. The close is
+// never pipelined after a write: a server may throttle the write but execute the close, releasing a lock that
+// the retry needs.
 func (c *Conn) closesBehind(ctx context.Context, requests []request) bool {
 	if !session.IsLastRead(ctx) || len(requests) != 1 || isWriteOp(requests[0].op) {
 		return false
@@ -27,7 +28,8 @@ func (c *Conn) closesBehind(ctx context.Context, requests []request) bool {
 	return c.disposal.closedOn == nil && !c.disposal.done
 }
 
-// forgetSession lets the Conn outlive the end of a disposable session, and reports whether it was one.
+// forgetSession discards a one-shot session, so that the Conn can open a new one. It returns false if the
+// session is not one-shot or has already been replaced.
 func (c *Conn) forgetSession() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -41,8 +43,8 @@ func (c *Conn) forgetSession() bool {
 	return true
 }
 
-// usableTransport returns the connection that takes requests, or nil. It asks for a new session if the last one was
-// forgotten. The caller holds mu.
+// usableTransport returns the connection to send requests on, or nil. After forgetSession, it triggers the
+// opening of a new session. The caller must hold c.mu.
 func (c *Conn) usableTransport() *zkTransport {
 	if c.disposal.wanted != nil {
 		close(c.disposal.wanted)
@@ -70,7 +72,7 @@ func (c *Conn) awaitDemand() bool {
 	}
 }
 
-// awaitEarlyClose waits for the reply to a close behind a read on s, and reports whether s has sent one.
+// awaitEarlyClose reports whether a closeSession request was pipelined on s, and if so waits for the reply.
 func (c *Conn) awaitEarlyClose(ctx context.Context, s *zkTransport) bool {
 	c.mu.Lock()
 	sent, pending, changed := c.disposal.closedOn == s, c.live == s, c.changed

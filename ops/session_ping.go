@@ -6,9 +6,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// pingLater sends a ping after each heartbeat interval, until the connection ends. A lease counts from
-// answered requests, and the library's pings are too rare for that: an idle client would need many seconds to
-// become a steady holder instead of one write. The first interval began with the connect request, elapsed ago.
+// schedulePing sends a ping every heartbeat interval until the connection is closed. elapsed is the part of
+// the first interval that has already passed since the connect request.
+//
+// Leases are computed from answered requests, and go-zookeeper's pings are too infrequent for that. An idle
+// client would need many seconds, rather than a single write, to become [Conn.Steady].
 func (s *zkTransport) pingLater(elapsed time.Duration) {
 	interval := s.c.confirmed.Budget().Heartbeat() - elapsed
 	s.mu.Lock()
@@ -29,8 +31,9 @@ func (s *zkTransport) pingLater(elapsed time.Duration) {
 // minSilence keeps sessions with a short timeout from leaving a server that is merely busy.
 const minSilence = 5 * time.Second
 
-// isSilentTooLong reports whether a session that only waits should change the server, which may be withholding its
-// events. A pending request gets more time: the pings may be queued after it.
+// isSilentTooLong reports whether an idle session should switch servers because its pings go unanswered, so
+// it may be missing watch events. It returns false while a request is pending, since the pings may be queued
+// behind that request.
 func (s *zkTransport) isSilentTooLong() bool {
 	s.c.mu.Lock()
 	idle := len(s.c.calls) == 0

@@ -17,18 +17,19 @@ import (
 
 // TLS configures encrypted connections.
 type TLS struct {
-	Roots       []*x509.Certificate // trusted certificates; nil is those of the system
+	Roots       []*x509.Certificate // trusted certificates; nil means the system roots
 	Certificate *tls.Certificate    // client certificate, or nil
-	ServerName  string              // expected name in the servers' certificates; "" is the host of the connection, "*" is any name
-	Versions    []uint16            // allowed versions, of TLS 1.2 and 1.3; empty is both
-	Ciphers     []uint16            // allowed cipher suites; empty is the defaults of crypto/tls
+	ServerName  string              // name expected in server certificates; defaults to the dialled host, and "*" accepts any name
+	Versions    []uint16            // allowed versions; defaults to TLS 1.2 and 1.3
+	Ciphers     []uint16            // allowed cipher suites; defaults to those of crypto/tls
 
-	// RootsFrom and CertificateFrom, if set, are where Roots and Certificate have come from. Each connection reads
-	// them again. While a file cannot be used, its last good content stays.
+	// RootsFrom and CertificateFrom optionally name the source files of Roots and Certificate. The files are
+	// reread for each connection. While a file is unusable, its last good content is used.
 	RootsFrom, CertificateFrom *KeyStore
 }
 
-// storedTLS is TLS in a form for another process. It contains the client's key.
+// storedTLS is the serialized form of TLS, for passing to another process. It contains the client's private
+// key.
 type storedTLS struct {
 	Roots, Chain               [][]byte
 	Key                        []byte
@@ -114,7 +115,8 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 	return secure, nil
 }
 
-// ServerCertificates returns the chain that a server shows, with the trusted certificates that have issued its last one.
+// ServerCertificates returns the certificate chain that a server presents, and the members of t.Roots that
+// signed the last certificate in the chain.
 func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roots []*x509.Certificate, err error) {
 	conn, err := open(ctx, server)
 	if err != nil {
@@ -164,8 +166,8 @@ func (t *TLS) verify(chain []*x509.Certificate, name string) error {
 	return nil
 }
 
-// matchesCommonName reports whether a common name is a host's. One "*" in its first label stands for the rest of that
-// label.
+// matchesCommonName reports whether a certificate's common name matches host. The first label may contain one
+// "*", which matches within that label only.
 func matchesCommonName(commonName, host string) bool {
 	commonName, host = strings.ToLower(commonName), strings.ToLower(host)
 	pattern, domain, _ := strings.Cut(commonName, ".")
@@ -178,8 +180,8 @@ func matchesCommonName(commonName, host string) bool {
 	return hostDomain == domain && label != "" && hasPrefix && strings.HasSuffix(rest, suffix)
 }
 
-// tlsError returns the meaning of an error on a TLS connection, or nil if it has none. A server may refuse a
-// client's certificate after the handshake.
+// tlsError translates err into a specific TLS failure, or returns nil if err is unrelated to TLS. It also
+// applies after the handshake, because a server may reject the client certificate that late.
 func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	refused, isNet := errors.AsType[*net.OpError](err)
 	_, plain := errors.AsType[tls.RecordHeaderError](err)

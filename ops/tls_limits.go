@@ -40,7 +40,8 @@ func (t *TLS) allowsCipher(id uint16) bool {
 	return len(t.Ciphers) == 0 || slices.Contains(t.Ciphers, id)
 }
 
-// checkCipher refuses the server's choice of a suite that is not allowed: Go offers all suites of TLS 1.3.
+// checkCipher rejects a negotiated cipher suite that is not allowed. The check is needed because Go always
+// offers all TLS 1.3 suites.
 func (t *TLS) checkCipher(id uint16) error {
 	if t.allowsCipher(id) {
 		return nil
@@ -48,8 +49,8 @@ func (t *TLS) checkCipher(id uint16) error {
 	return fmt.Errorf("%w: the server chose %s; allow that suite, or only TLSv1.2", errTLSLimits, tls.CipherSuiteName(id))
 }
 
-// refusesLimits reports whether a server's alert may answer the offered versions and cipher suites.
-// The type of alerts is not exported.
+// isNegotiationAlert reports whether a server's alert may be a rejection of the offered versions or cipher
+// suites. It compares strings because crypto/tls does not export the type of received alerts.
 func (t *TLS) refusesLimits(alert error) bool {
 	const handshakeFailure, protocolVersion = tls.AlertError(40), tls.AlertError(70)
 	return alert.Error() == protocolVersion.Error() || (len(t.Ciphers) > 0 && alert.Error() == handshakeFailure.Error())

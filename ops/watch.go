@@ -11,7 +11,7 @@ import (
 type Event struct {
 	Type string // "created", "deleted", "changed", "children"
 	Path string
-	Err  error // the watch has ended without a change: the cause of its context, or why the session has ended
+	Err  error // set if the watch was cancelled by its context or by the end of the session
 }
 
 // GetW is Get with a channel that gets one event when the znode is changed or deleted. The watch survives the

@@ -16,7 +16,7 @@ const (
 	onChildren
 )
 
-// eventKinds has the name of each event, and the watches that it ends.
+// eventKinds maps each event type to its name and the kinds of watch that it triggers.
 var eventKinds = map[wire.EventType]struct {
 	name string
 	ends []watchKind
@@ -33,7 +33,7 @@ type watcher struct {
 	path, full string // without and with the chroot
 	events     chan Event
 	stop       func() bool // detaches it from ctx
-	added      bool        // to a table
+	added      bool        // already registered in a watchTable
 }
 
 type watchKey struct {
@@ -49,7 +49,7 @@ type watchTable struct {
 	ended error
 }
 
-// add registers w if a read with this reply code has left a watch at the server.
+// add registers w if the reply code shows that the server has set a watch.
 func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 	key := watchKey{w.full, onData}
 	switch {
@@ -62,7 +62,7 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if w.added { // a read behind a transaction is repeated with that, and events has room for one
+	if w.added { // a pipelined read is retried with its transaction, but w.events can hold only one event
 		return
 	}
 	w.added = true
@@ -84,7 +84,7 @@ func (t *watchTable) add(w *watcher, op wire.Op, code wire.Code) {
 	})
 }
 
-// finish removes w and sends its event, unless it has had one. The caller holds mu.
+// finish removes w and delivers e, unless w has already fired. The caller must hold t.mu.
 func (t *watchTable) finish(key watchKey, w *watcher, e Event) {
 	if !t.all[key][w] {
 		return
@@ -111,7 +111,7 @@ func (t *watchTable) fire(e wire.WatcherEvent) {
 	}
 }
 
-// end ends all watches with the reason why the session has ended.
+// end cancels all watches with err, the reason why the session is over.
 func (t *watchTable) end(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -123,8 +123,8 @@ func (t *watchTable) end(err error) {
 	}
 }
 
-// requests returns the requests that set all watches on a new connection, each with about limit bytes at most.
-// The server then reports the changes after the zxid since.
+// requests returns the setWatches requests that restore all watches on a new connection. Each is at most
+// about limit bytes long. The server then reports changes with a zxid greater than since.
 func (t *watchTable) requests(since int64, limit int) []*wire.SetWatches {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -16,43 +16,44 @@ import (
 // ErrMissed means that a [Tail] has ended and reports no later changes.
 var ErrMissed = errors.New("changes may have been missed")
 
-// Notice counts the events of one znode since the last call of [Tail.Take]. It does not contain the present
-// state of the znode.
+// Notice counts the watch events for one znode since the last call to [Tail.Take]. It does not contain the
+// znode's current state.
 type Notice struct {
 	Path                                string
 	Created, Changed, Deleted, Children int
-	Zxid                                int64 // of the last event; 0 on servers before 3.9, which do not send it
+	Zxid                                int64 // zxid of the last event; 0 on servers before 3.9, which do not send it
 }
 
 // maxNotices limits the number of pending notices.
 const maxNotices = 1 << 17
 
-// Tail reports every change of some znodes until it is closed or the connection is lost. Servers since 3.6
-// support addWatch, where one watch covers a whole subtree. On older servers a watch ends with its first event,
-// so [Tail.Read] sets it again, and only znodes that were read are watched.
+// Tail is a continuous watch, named after tail -f. It reports every change to a set of znodes until it is
+// closed or the connection is lost. On ZooKeeper 3.6 and later it uses persistent watches, which can cover a
+// whole subtree. Older servers have only one-time watches, which [Tail.Read] sets, so only znodes that have
+// been read are watched.
 type Tail struct {
 	c          *Conn
 	s          *zkTransport
 	paths      []string
 	recursive  bool
 	stays      bool
-	ended      chan struct{} // closed by Close, and with the connection
+	ended      chan struct{} // closed by Close, or when the connection is lost
 	hasNotices chan struct{} // holds a token when there are notices
 
 	mu      sync.Mutex
 	notices []Notice
-	index   map[string]int // of notices, by path
+	index   map[string]int // position in notices, by path
 	flooded bool
-	closed  *Mark       // what Seen was at Close
-	detach  func() bool // from the context
+	closed  *Mark       // value of Seen when Close was called
+	detach  func() bool // stops the context from calling Close
 }
 
-// Tail watches the znodes at paths, which may not exist yet, and the names of their children, or with
-// recursive their whole subtrees. It returns when the watches are set: it reports every change after that. The
-// Tail ends with ctx or [Tail.Close]. The servers keep its watches as long as the connection lasts, so a Tail
-// is best given its own session.
+// Tail watches the znodes at paths and their child lists or, if recursive is set, their whole subtrees. The
+// znodes need not exist yet. Every change after Tail returns is reported, until ctx is done or [Tail.Close]
+// is called. The servers keep the watches for as long as the connection lasts, so a Tail should have its own
+// session.
 //
-// Most programs want Changes of package ops/watch.
+// Most programs should use Changes in package ops/watch instead.
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
 	if len(paths) == 0 {
 		return nil, wrapError("watch", "", fmt.Errorf("%w: none is given", ErrBadPath))
@@ -99,13 +100,13 @@ func (t *Tail) Close() {
 	t.detach()
 	t.s.tails = slices.DeleteFunc(t.s.tails, func(other *Tail) bool { return other == t })
 	select {
-	case <-t.ended: // with the connection
+	case <-t.ended: // already closed by the connection loss
 	default:
 		close(t.ended)
 	}
 }
 
-// setPersistentWatches sets watches that stay, if the servers have them.
+// setPersistentWatches sets persistent watches if the servers support them.
 func (t *Tail) setPersistentWatches(ctx context.Context) error {
 	mode := wire.WatchPersistent
 	if t.recursive {
@@ -127,8 +128,8 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 	return nil
 }
 
-// Stays reports whether the servers keep the watch after an event. If so, new znodes are reported, and the
-// caller does not have to read the lists of children again.
+// Stays reports whether the Tail uses persistent watches. If so, new znodes are reported without the caller
+// having to reread child lists.
 func (t *Tail) Stays() bool { return t.stays }
 
 // Mark is a point in the history of the ensemble.
@@ -137,7 +138,7 @@ type Mark struct {
 	Time time.Time // when this client received it
 }
 
-// Wait returns when there are notices, or when the Tail has ended. It fails if ctx ends.
+// Wait returns when there are notices, or when the Tail has ended. It fails if ctx is done.
 func (t *Tail) Wait(ctx context.Context) error {
 	select {
 	case <-t.ended:
@@ -150,11 +151,11 @@ func (t *Tail) Wait(ctx context.Context) error {
 	}
 }
 
-// Take waits for a notice, collects more during pause, and returns them in the order of their first events.
-// They cover every change up to the Mark.
+// Take waits for a notice, collects more for the duration of pause, and returns them in the order of their
+// first events. They cover every change up to the returned Mark.
 //
-// It fails with [ErrMissed] if the connection is lost, or if there are too many notices. The Mark is then zero
-// unless no notices are left.
+// It fails with [ErrMissed] if the connection is lost or the notice buffer overflows. In that case, the Mark
+// is zero if any notices were left undelivered.
 func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, error) {
 	select {
 	case <-t.ended:
@@ -174,7 +175,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 			return nil, Mark{}, ctx.Err()
 		}
 	}
-	seen := t.Seen() // first, because later notices are not counted in it
+	seen := t.Seen() // read first, so that the mark covers no notice that arrives later
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.flooded {
@@ -203,8 +204,8 @@ func (t *Tail) Seen() Mark {
 	return *cmp.Or(t.closed, t.s.seen.Load())
 }
 
-// Pending returns the pending notice of a znode, if there is one. After a read it covers every change that the
-// read has shown.
+// Pending returns the notice for path that Take has not returned yet; the counts are zero if there is none.
+// Events arrive before replies, so after a read the notice includes every change that the read reflects.
 func (t *Tail) Pending(path string) Notice {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -222,7 +223,7 @@ func (t *Tail) wakeReader() {
 	}
 }
 
-// addEvent adds an event. It returns false if the Tail has ended.
+// addEvent records an event. It returns false if the notice buffer has overflowed.
 func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 	if !slices.ContainsFunc(t.paths, func(root string) bool { return covers(root, path, t.recursive) }) {
 		return true
@@ -284,8 +285,9 @@ func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, er
 	})
 }
 
-// readAndWatch reads znodes and sets one-time watches. Unlike getData, exists also leaves a watch on a missing
-// znode. Only the Tail's own paths need that: others appear in their parent's list.
+// readAndWatch reads znodes and sets one-time watches. Unlike getData, exists also sets a watch on a missing
+// znode. Only the Tail's root paths need that, because the creation of any other znode triggers its parent's
+// child watch.
 func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error {
 	r := reader{c: t.c, pinned: t.s, watch: true}
 	own := func(v *Visit) bool { return slices.Contains(t.paths, v.Path) }

@@ -38,7 +38,7 @@ func (c *Conn) Get(ctx context.Context, path string) ([]byte, Stat, error) {
 	return r.Data, statOf(&r.Stat), err
 }
 
-// Set replaces the data of a znode if its version is version, or [Any].
+// Set replaces the data of a znode if its version matches. Pass [Any] to skip the version check.
 func (c *Conn) Set(ctx context.Context, path string, data []byte, version int32) (Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return Stat{}, wrapError("set", path, err)
@@ -48,7 +48,7 @@ func (c *Conn) Set(ctx context.Context, path string, data []byte, version int32)
 	return statOf(&s), err
 }
 
-// Delete deletes a znode without children if its version is version, or [Any].
+// Delete deletes a childless znode if its version matches. Pass [Any] to skip the version check.
 func (c *Conn) Delete(ctx context.Context, path string, version int32) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("rm", path, err)

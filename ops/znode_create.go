@@ -18,7 +18,7 @@ type CreateOptions struct {
 	// TTL is the time after which the servers delete the znode if it has no children and its data has not
 	// changed; 0 is never. The servers must have extendedTypesEnabled.
 	TTL time.Duration
-	ACL []wire.ACL // nil leaves it to the session: see [Config] and [Recipe]
+	ACL []wire.ACL // nil selects the default ACL; see [Config] and [Recipe]
 
 	// NullData stores nil data as null, which ZooKeeper distinguishes from empty data.
 	NullData bool
@@ -27,7 +27,7 @@ type CreateOptions struct {
 // maxTTL is the longest time to live that servers can store, about 34 years.
 const maxTTL = (1<<40 - 1) * time.Millisecond
 
-// kindError means that options describe no kind of znode. It matches [ErrBadArguments].
+// createModeError reports an invalid combination of CreateOptions. It matches [ErrBadArguments].
 type kindError string
 
 func (e kindError) Error() string { return string(e) }
@@ -35,7 +35,8 @@ func (e kindError) Error() string { return string(e) }
 // Is reports whether target is [ErrBadArguments].
 func (kindError) Is(target error) bool { return target == ErrBadArguments }
 
-// Check returns an error that matches [ErrBadArguments] if ZooKeeper has no such kind of znode.
+// Check returns an error matching [ErrBadArguments] if ZooKeeper does not support this combination of
+// options.
 func (o CreateOptions) Check() error {
 	switch {
 	case o.TTL < 0:
@@ -75,11 +76,12 @@ func (o CreateOptions) kind() (wire.Op, int32) {
 	return wire.OpCreate, flags
 }
 
-// Create creates a znode and returns its path, which includes the sequence number of a sequential znode.
-// It refuses options that fail [CreateOptions.Check].
+// Create creates a znode and returns its path, which includes the sequence number of a sequential znode. It
+// rejects options that fail [CreateOptions.Check].
 //
-// With Parents, a persistent znode that exists below a parent that allows no new children is [ErrExistsBelowClosed].
-// Missing parents get the ACL of the options; if that does not let the session finish, nothing is created.
+// With opts.Parents, missing parents are created with opts.ACL. If that ACL would prevent the session from
+// creating their children, nothing is created. Also with opts.Parents, if a persistent znode already exists
+// but its parent denies CREATE permission, the error is [ErrExistsBelowClosed].
 func (c *Conn) Create(ctx context.Context, path string, data []byte, opts CreateOptions) (string, error) {
 	// The name of a sequential znode may consist of its number only.
 	check := path
@@ -96,7 +98,7 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 	case errors.Is(err, ErrNoNode) && (Parent(path) != "/" || c.cfg.Chroot != ""):
 		made, err = c.createWithParents(ctx, path, op, opts.ACL)
 	case errors.Is(err, ErrNoAuth) && !opts.Ephemeral && !opts.Sequential: // servers check the parent's ACL first
-		if exists, _ := c.isPresent(ctx, op.Create.Path); exists { // after a failure, the refusal stands
+		if exists, _ := c.isPresent(ctx, op.Create.Path); exists { // if this check fails, keep ErrNoAuth
 			err = wrapError("create", path, ErrExistsBelowClosed)
 		}
 	}

@@ -9,12 +9,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// createTries limits how often Create makes parents that other clients delete again.
+// maxCreateAttempts limits the retries when other clients keep deleting the parents.
 const createTries = 20
 
 // createWithParents creates a znode whose parent was missing. The path of op and the result include the chroot.
 func (c *Conn) createWithParents(ctx context.Context, shown string, op wire.MultiOp, acl []wire.ACL) (made string, err error) {
-	// A parent with such an ACL may allow no children. It would stay behind, and nobody could change its ACL.
+	// A custom ACL may forbid creating children. Use a single transaction then, so that a failure does not
+	// leave behind a parent whose ACL nobody can change.
 	atOnce := acl != nil || (len(c.cfg.DefaultACL) > 0 && ctx.Value(recipeKey{}) == nil)
 	for range createTries {
 		if atOnce {
@@ -70,13 +71,14 @@ func (c *Conn) createAtOnce(ctx context.Context, op wire.MultiOp, acl []wire.ACL
 	return "", refused.Err
 }
 
-// isPresent reports whether a znode exists, also one that the session may not read. The path includes the chroot.
+// isPresent reports whether a znode exists, even if the session may not read it. The path includes the
+// chroot.
 func (c *Conn) isPresent(ctx context.Context, path string) (bool, error) {
 	_, err := c.do(ctx, request{op: wire.OpExists, path: path, body: &wire.PathWatchRequest{Path: path}})
 	switch {
 	case errors.Is(err, ErrNoNode):
 		return false, nil
-	case errors.Is(err, ErrNoAuth) && c.Err() == nil: // a refused login ends the session with the same error
+	case errors.Is(err, ErrNoAuth) && c.Err() == nil: // a rejected login also returns ErrNoAuth, but terminates the session
 		return true, nil
 	}
 	return err == nil, err

@@ -65,8 +65,9 @@ func BySequence(a, b string) int {
 	return strings.Compare(a[max(len(a)-10, 0):], b[max(len(b)-10, 0):])
 }
 
-// DeleteSurely deletes ephemeral znodes of this session in one transaction. After a loss of the connection it
-// tries again, within the limits of [Retry]. It also succeeds if the session has ended, which deletes them.
+// DeleteSurely is a guaranteed delete for ephemeral znodes of this session. It deletes them in one
+// transaction and retries after a connection loss, within the limits of [Retry]. It also succeeds if the
+// session has expired or been closed, since the servers then delete the znodes.
 func (c *Conn) DeleteSurely(ctx context.Context, paths ...string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -78,8 +79,8 @@ func (c *Conn) DeleteSurely(ctx context.Context, paths ...string) error {
 	return err
 }
 
-// deleteAll deletes znodes in one transaction, or one by one if some no longer exist. A repetition continues at the
-// request that has failed: a connection may not last for all of them.
+// deleteAll deletes znodes in one transaction, or one by one if some no longer exist. A retry resumes at the
+// failed request, because an unstable connection may never last long enough for all of them.
 func (c *Conn) deleteAll(ctx context.Context, paths []string) error {
 	together := len(paths) > 1
 	return Retry(ctx, Unanswered, func() error {

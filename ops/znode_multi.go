@@ -46,7 +46,7 @@ func isCreate(op wire.Op) bool {
 	return op == wire.OpCreate || op == wire.OpCreate2 || op == wire.OpCreateContainer || op == wire.OpCreateTTL
 }
 
-// normalized lets a create take its path and data from the fields that all other operations use.
+// normalized fills in a create's empty Create.Path and Create.Data from the generic Path and Data fields.
 func normalized(op wire.MultiOp) wire.MultiOp {
 	if !isCreate(op.Op) {
 		return op
@@ -60,8 +60,8 @@ func normalized(op wire.MultiOp) wire.MultiOp {
 	return op
 }
 
-// checkOps refuses a transaction with an invalid path, which could leave the chroot, or one that creates an
-// impossible kind of znode.
+// checkOps rejects a transaction that has invalid create options or an invalid path, which could escape the
+// chroot.
 func checkOps(ops []Op) error {
 	for i, op := range ops {
 		name, path, number := op.Op.String(), op.Path, ""
@@ -81,7 +81,7 @@ func checkOps(ops []Op) error {
 	return nil
 }
 
-// RefusedError names the operation that was the reason why a [Conn.Multi] was refused. No operation was
+// RefusedError identifies the operation that caused a [Conn.Multi] to fail. None of the operations was
 // applied.
 type RefusedError struct {
 	Index int
@@ -112,7 +112,7 @@ func (c *Conn) withChroot(ops []wire.MultiOp) []wire.MultiOp {
 	for i, op := range ops {
 		op = normalized(op)
 		switch {
-		case isCreate(op.Op) && isSequential(op): // "/" is a prefix here: the number must not extend the chroot's name
+		case isCreate(op.Op) && isSequential(op): // keep a trailing "/", or the sequence number would be appended to the chroot's name
 			op.Create.Path = c.cfg.Chroot + op.Create.Path
 		case isCreate(op.Op):
 			op.Create.Path = addChroot(c.cfg.Chroot, op.Create.Path)
@@ -133,7 +133,8 @@ func (c *Conn) multiError(ops []wire.MultiOp, reply []byte) error {
 	return wrapError("multi", "", err)
 }
 
-// multiResults removes the chroot from the paths, or returns the reason of the refusal.
+// multiResults strips the chroot from the result paths. If the transaction failed, it returns the failing
+// operation's error.
 func (c *Conn) multiResults(ops []wire.MultiOp, results []wire.MultiResult) ([]wire.MultiResult, error) {
 	for i, res := range results {
 		if res.Op == wire.OpError && res.Err != wire.CodeOK && res.Err != wire.CodeRuntimeInconsistency && i < len(ops) {

@@ -9,14 +9,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// hideKeepers takes the keeper of each znode out of its children and their number. Where the children were not
-// listed, it asks for the keeper.
+// hidePlaceholders removes placeholders (see [ScanOptions.HideKeepers]) from each znode's child list and
+// child count. If the children were not listed, it checks whether the placeholder exists.
 func (r reader) hideKeepers(ctx context.Context, all []*Visit) error {
 	var parents, keepers []*Visit
 	for _, v := range all {
 		if i := slices.Index(v.Children, recipelayout.Keeper); i >= 0 {
 			v.Children = slices.Delete(v.Children, i, i+1)
-			if v.hasStat() { // it may be older than the list
+			if v.hasStat() { // the Stat may be older than the list
 				v.Stat.NumChildren = int32(len(v.Children))
 			}
 		} else if len(v.Children) == 0 && v.Stat.NumChildren > 0 {
@@ -27,15 +27,16 @@ func (r reader) hideKeepers(ctx context.Context, all []*Visit) error {
 		return err
 	}
 	for i, k := range keepers {
-		if parent := &parents[i].Stat; k.Err == nil && k.Stat.Czxid <= parent.Pzxid { // a newer one is not counted yet
+		if parent := &parents[i].Stat; k.Err == nil && k.Stat.Czxid <= parent.Pzxid { // a placeholder newer than the Stat is not in its count
 			parent.NumChildren--
 		}
 	}
 	return nil
 }
 
-// MultiWithKeepers is [Conn.Multi], except that the deletion of a znode whose only child is its keeper deletes that,
-// too, in the same transaction. See [ScanOptions] for keepers. Results and refusals have the indexes of txn.
+// MultiWithKeepers is like [Conn.Multi], but can delete a znode whose only child is a placeholder (see
+// [ScanOptions.HideKeepers]). The placeholder is deleted in the same transaction. Indexes in results and
+// errors refer to txn.
 func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResult, error) {
 	sent, added := txn, make([]bool, len(txn))
 	for {
@@ -51,7 +52,7 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 			continue
 		}
 		refused.Index = len(withoutAdded(sent[:at], added))
-		if added[at] { // there is no keeper, or it cannot go
+		if added[at] { // the placeholder does not exist or cannot be deleted
 			refused.Err = ErrNotEmpty
 			err = &Error{wire.OpDelete.String(), sent[at+1].Path, refused}
 		}
@@ -69,7 +70,8 @@ func withoutAdded[T any](all []T, added []bool) []T {
 	return own
 }
 
-// deleteWithKeeper deletes a znode that the servers have refused as not empty, if only its keeper is left.
+// deleteWithPlaceholder retries a delete that failed with ErrNotEmpty. It succeeds if the only child is a
+// placeholder.
 func (c *Conn) deleteWithKeeper(ctx context.Context, path string, version int32) error {
 	_, err := c.MultiWithKeepers(ctx, []Op{DeleteOp(path, version)})
 	if refused, ok := errors.AsType[*RefusedError](err); ok {

@@ -14,11 +14,11 @@ import (
 // ErrNested means that there is another quota above or below the znode.
 var ErrNested = errors.New("quotas cannot be nested")
 
-// Quota limits a subtree. A limit of -1 is none. Servers log a warning beyond a soft limit, and refuse writes
-// beyond a hard one if enforceQuota is set.
+// Quota holds the limits and usage of a subtree; -1 means no limit. Servers log a warning when a soft limit
+// is exceeded. If enforceQuota is set, they reject writes that exceed a hard limit.
 type Quota struct {
 	Path       string `json:"path"`
-	Znodes     int64  `json:"znodes"` // in use, including the one at Path
+	Znodes     int64  `json:"znodes"` // current count, including the znode at Path
 	Bytes      int64  `json:"bytes"`
 	SoftZnodes int64  `json:"softZnodes"`
 	HardZnodes int64  `json:"hardZnodes"`

@@ -15,11 +15,11 @@ type RemoveOptions struct {
 	Recursive      bool
 	NoPreserveRoot bool // also delete / and /zookeeper, as far as the servers allow it
 
-	// Version is the version that the znode must have, without Recursive. [Any] is any version, and so is 0
-	// unless ExactVersion is set.
+	// Version is the version that the znode must have. It is ignored with Recursive. [Any] matches any
+	// version, and so does 0 unless ExactVersion is set.
 	//
-	// That is a danger: a znode that was never set has version 0, so Version alone checks nothing for it, and Remove
-	// deletes what another client has written since. Always set both:
+	// Beware that an unmodified znode has version 0. Setting only Version would skip the check for such a
+	// znode, and Remove could delete data that another client has written since. Always set both fields:
 	//
 	//	ops.RemoveOptions{Version: stat.Version, ExactVersion: true}
 	Version      int32
@@ -35,10 +35,10 @@ type Progress interface{ Set(done int) }
 // removeTries limits how often a subtree is read again because other clients create znodes in it.
 const removeTries = 5
 
-// Remove deletes a znode, with Recursive including everything below it. It returns the number of deleted
-// znodes, even after an error. If some may not be deleted, it deletes the others, and the error is of the type
-// [Failures]. It deletes while it reads, so it needs little memory for any subtree, and continues after the
-// loss of a connection. A znode whose only child is its keeper (see [ScanOptions]) counts as empty.
+// Remove deletes a znode or, with opts.Recursive, a subtree. It returns the number of deleted znodes, even on
+// error. If some znodes cannot be deleted, it deletes the rest and returns [Failures]. A recursive Remove
+// deletes while it scans, so it needs little memory, and it resumes after a connection loss. A znode whose
+// only child is a placeholder (see [ScanOptions.HideKeepers]) counts as empty.
 func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int, error) {
 	if full := addChroot(c.cfg.Chroot, path); !opts.NoPreserveRoot && (full == "/" || (Parent(full) == "/" && c.IsReserved(path))) {
 		return 0, wrapError("rm", path, ErrPreserved)
@@ -69,7 +69,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		if err != nil || len(d.undeleted) == 0 {
 			return d.removed, err
 		}
-		// The parents of a znode that remains also remain.
+		// Report only root causes: the ancestors of an undeletable znode all fail with ErrNotEmpty.
 		if denied := d.undeleted.without(ErrNotEmpty); len(denied) > 0 {
 			return d.removed, denied
 		}
@@ -79,7 +79,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 	}
 }
 
-// childrenFirst yields the znodes of a scan, parents after their children, without the root of the ensemble.
+// childrenFirst converts a scan to post-order, and omits "/".
 func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error] {
 	return func(yield func(deleteTarget, error) bool) {
 		var above []deleteTarget // parents of the current znode
@@ -104,8 +104,8 @@ func childrenFirst(visits iter.Seq2[Visit, error]) iter.Seq2[deleteTarget, error
 	}
 }
 
-// whyNotEmpty returns an error that names the ephemeral znodes that remain after several attempts to delete a
-// subtree: their clients create them again. If there are none, it returns err.
+// whyNotEmpty explains why a subtree survived several attempts to delete it. It reports the remaining
+// ephemeral znodes, which their clients keep recreating. If there are none, it returns err.
 func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 	var alive Failures
 	for v, failed := range c.Scan(ctx, path, ScanOptions{Stat: true}) {
@@ -122,11 +122,12 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 	return err
 }
 
-// DeleteUnchanged deletes the znodes of entries, the last first, if they have not changed since. It returns the
-// number of deleted znodes. If others remain, the error is of the type [Failures]. Keepers go with their parents.
+// DeleteUnchanged deletes the znodes in entries, in reverse order, unless they have changed since they were
+// read. It returns the number of deleted znodes, and [Failures] if any remain. Placeholders (see
+// [ScanOptions.HideKeepers]) are deleted with their parents.
 //
-// Servers compare only versions, and a znode that is created again starts at version 0. So DeleteUnchanged reads
-// the czxids shortly before each transaction.
+// Servers compare only versions, and a recreated znode starts at version 0 again. To detect that,
+// DeleteUnchanged rereads the czxids shortly before each transaction.
 func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts RemoveOptions) (int, error) {
 	d := c.newDeletion(ctx, opts)
 	defer d.close()
@@ -136,7 +137,7 @@ func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts Remove
 	return d.removed, d.undeleted.OrNil()
 }
 
-// unchanged yields the entries, the last first, without those that are gone or replaced.
+// unchanged yields the entries in reverse order, skipping znodes that were deleted or replaced.
 func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
 	return func(yield func(deleteTarget, error) bool) {
 		for end := len(entries); end > 0; end -= d.batchSize() {
@@ -163,7 +164,8 @@ func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[del
 	}
 }
 
-// currentStats reads the znodes of entries again. A preview loses no race, and takes them as they were seen.
+// currentStats rereads the Stats of entries. A dry run cannot race with other writers, so it reuses the known
+// Stats.
 func (d *deletion) currentStats(ctx context.Context, entries []Entry) ([]Found, error) {
 	if dryrun.From(ctx) != nil {
 		seen := make([]Found, len(entries))
@@ -181,8 +183,8 @@ func (d *deletion) currentStats(ctx context.Context, entries []Entry) ([]Found, 
 	return d.c.ReadAll(ctx, paths, Want{Stat: true})
 }
 
-// isReplaced reports whether a znode or its ACL is no longer the one that was seen. Callers may fill in only
-// the version of seen, or that and the czxid.
+// isReplaced reports whether a znode was recreated, or its ACL changed, since seen was read. seen may be a
+// partial Stat with only Version, or only Version and Czxid.
 func isReplaced(seen *Stat, now Stat) bool {
 	if seen == nil || seen.Czxid == 0 {
 		return false

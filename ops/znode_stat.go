@@ -13,10 +13,10 @@ type Stat struct {
 	Pzxid          int64 `json:"pzxid" yaml:"pzxid"`                   // transaction that last changed its list of children
 	Ctime          int64 `json:"ctime" yaml:"ctime"`                   // creation, in milliseconds since 1970
 	Mtime          int64 `json:"mtime" yaml:"mtime"`                   // last change of data, in milliseconds since 1970
-	Version        int32 `json:"version" yaml:"version"`               // changes of data
-	Cversion       int32 `json:"cversion" yaml:"cversion"`             // changes of the list of children
-	Aversion       int32 `json:"aversion" yaml:"aversion"`             // changes of the ACL
-	EphemeralOwner int64 `json:"ephemeralOwner" yaml:"ephemeralOwner"` // session, or 0
+	Version        int32 `json:"version" yaml:"version"`               // number of data changes
+	Cversion       int32 `json:"cversion" yaml:"cversion"`             // number of child list changes
+	Aversion       int32 `json:"aversion" yaml:"aversion"`             // number of ACL changes
+	EphemeralOwner int64 `json:"ephemeralOwner" yaml:"ephemeralOwner"` // ID of the owning session, or 0
 	DataLength     int32 `json:"dataLength" yaml:"dataLength"`         // bytes
 	NumChildren    int32 `json:"numChildren" yaml:"numChildren"`
 }

@@ -8,9 +8,9 @@ import (
 // updateTries limits how often a value is read again because another client has changed it.
 const updateTries = 100
 
-// Update replaces the data of a znode by what edit makes of it. If another client changes the znode meanwhile,
-// or deletes it and creates it again, Update calls edit again with the new data. It never repeats a write of
-// unknown outcome.
+// Update performs a read-modify-write: it replaces the data of a znode with the result of edit. If another
+// client changes or recreates the znode meanwhile, Update calls edit again with the new data. It never
+// retries a write whose outcome is unknown.
 func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, stat Stat) ([]byte, error)) (Stat, error) {
 	for try := 1; ; try++ {
 		data, stat, err := c.Get(ctx, path)

@@ -1,4 +1,4 @@
-// Package await has the waits that a context can end: pauses, time limits and concurrent calls.
+// Package await provides context-aware sleeps, timeouts, backoff and concurrent calls.
 package await
 
 import (
@@ -23,7 +23,7 @@ func Pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
+// Within is like [context.WithTimeoutCause], except that a limit of 0 or less means no timeout.
 func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {
 	if limit <= 0 {
 		return context.WithCancel(ctx)
@@ -44,7 +44,7 @@ func All(ctx context.Context, n int, f func(ctx context.Context, i int) error) e
 		})
 	}
 	if g.Wait() != nil {
-		return context.Cause(running) // the first error, or the cause of ctx if that came before
+		return context.Cause(running) // the first error, or ctx's cause if ctx was cancelled earlier
 	}
 	return context.Cause(ctx)
 }

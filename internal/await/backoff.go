@@ -5,23 +5,23 @@ import (
 	"time"
 )
 
-// The shortest and the longest pause, before jitter.
+// Bounds of the backoff delay, before jitter.
 const (
 	FirstPause = 20 * time.Millisecond
 	LastPause  = 400 * time.Millisecond
 )
 
-// resetAfter is the time without a failure after which pauses start at FirstPause again.
+// resetAfter is the time without a failure after which the delay returns to MinBackoff.
 const resetAfter = 10 * time.Second
 
-// Backoff yields the pauses between the repetitions of a failed request. They double from FirstPause to LastPause.
-// The zero value is ready.
+// Backoff computes exponential retry delays, doubling from MinBackoff to MaxBackoff. The zero value is ready
+// to use.
 type Backoff struct {
 	last time.Duration
 	at   time.Time
 }
 
-// Next returns the pause after another failure.
+// Next returns the delay before the next retry.
 func (p *Backoff) Next() time.Duration {
 	if time.Since(p.at) > resetAfter {
 		p.last = 0
@@ -31,5 +31,5 @@ func (p *Backoff) Next() time.Duration {
 	return Jitter(p.last)
 }
 
-// Jitter lengthens d by up to a quarter, so that clients that have failed together do not return together.
+// Jitter adds a random 0 to 25% to d, so that clients that failed together do not all retry together.
 func Jitter(d time.Duration) time.Duration { return d + rand.N(d/4+1) }

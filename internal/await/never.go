@@ -4,13 +4,14 @@ import "context"
 
 type neverKey struct{}
 
-// Never returns a context under which a wait fails with reason, where it would otherwise block, as under -w 0.
-// A context that has ended would not do: it also stops the requests of the one check.
+// NonBlocking returns a context in which an operation fails with reason instead of blocking, as --wait 0
+// requires. An expired context would not work, because it would also cancel the requests that check whether
+// waiting is necessary.
 func Never(ctx context.Context, reason error) context.Context {
 	return context.WithValue(ctx, neverKey{}, reason)
 }
 
-// Refusal returns the error given to [Never], or nil if work under ctx may wait.
+// WouldBlockError returns the error given to [NonBlocking], or nil if ctx allows waiting.
 func Refusal(ctx context.Context) error {
 	reason, _ := ctx.Value(neverKey{}).(error)
 	return reason

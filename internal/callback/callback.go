@@ -1,7 +1,7 @@
-// Package callback keeps the deprecated names of callbacks working, such as those of OnMessage.
+// Package callback chooses between a callback field, such as OnMessage, and its deprecated predecessor.
 package callback
 
-// Or returns the current callback, or the deprecated one if that is nil.
+// Or returns current if it is not nil, and otherwise deprecated.
 func Or[F func(string) | func() func()](current, deprecated F) F {
 	if current != nil {
 		return current
@@ -9,7 +9,7 @@ func Or[F func(string) | func() func()](current, deprecated F) F {
 	return deprecated
 }
 
-// OrLogf is [Or] for a deprecated callback that formats. The result is never nil.
+// OrLogf is like [Or] for a deprecated printf-style callback. The result is never nil.
 func OrLogf(onMessage func(line string), deprecated func(format string, args ...any)) func(line string) {
 	switch {
 	case onMessage != nil:

@@ -19,9 +19,9 @@ type Changed struct {
 // changeTries limits how often an ACL is read again because another client has changed it.
 const changeTries = 100
 
-// Change edits the ACLs of the znodes at paths if their aversion is version, or [ops.Any]. It skips znodes that
-// are gone. If it cannot change some, it changes the others, and the error is of the type [ops.Failures].
-// progress may be nil.
+// Change applies edit to the ACLs of the znodes at paths. Each ACL version must equal version, unless that is
+// [ops.Any]. Missing znodes are skipped. If some ACLs cannot be changed, Change updates the rest and returns
+// [ops.Failures]. progress may be nil.
 func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, edit Edit, progress ops.Progress) ([]Changed, error) {
 	var all []Changed
 	var failures ops.Failures
@@ -53,14 +53,15 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 	return all, failures.OrNil()
 }
 
-// change is the edit of one ACL. Err is the reason of a refusal.
+// change is the state of one ACL edit. Err is set if the edit fails for this znode.
 type change struct {
 	ops.FoundACL
 	path string
 	next []wire.ACL
 }
 
-// run returns only errors that concern more than this znode.
+// run applies edit with compare-and-set retries. It stores errors specific to this znode in c.Err and returns
+// any other error.
 func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Edit) error {
 	for try := 1; c.Err == nil; try++ {
 		c.next, c.Err = edit(c.ACL)

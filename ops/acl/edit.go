@@ -13,12 +13,12 @@ import (
 // Edit returns the ACL that replaces old. It does not modify old.
 type Edit func(old []wire.ACL) ([]wire.ACL, error)
 
-// Replace replaces the whole ACL.
+// Replace returns an Edit that replaces the whole ACL.
 func Replace(entries []wire.ACL) Edit {
 	return func([]wire.ACL) ([]wire.ACL, error) { return entries, nil }
 }
 
-// Add adds entries. Each replaces the entry of the same identity.
+// Add returns an Edit that adds entries, replacing any existing entry for the same identity.
 func Add(entries []wire.ACL) Edit {
 	return func(old []wire.ACL) ([]wire.ACL, error) {
 		next := slices.Clone(old)
@@ -34,7 +34,8 @@ func Add(entries []wire.ACL) Edit {
 	}
 }
 
-// Remove removes the entries of identities such as "digest:bob". Like servers, it refuses an empty ACL.
+// Remove returns an Edit that removes the entries for identities such as "digest:bob". Like the servers, it
+// rejects an empty result.
 func Remove(identities []string) Edit {
 	return func(old []wire.ACL) ([]wire.ACL, error) {
 		left := slices.DeleteFunc(slices.Clone(old), func(e wire.ACL) bool {
@@ -55,7 +56,8 @@ func Remove(identities []string) Edit {
 
 var permissions = lazyregexp.New(`:[cdrwa]+$`)
 
-// isEntryOf reports whether an entry is that of SCHEME:ID. The hash of a digest identity may be left out.
+// isEntryOf reports whether e is the entry for identity, given as SCHEME:ID. A digest identity may omit the
+// hash.
 func isEntryOf(e wire.ACL, identity string) bool {
 	have := e.Scheme + ":" + e.ID
 	return have == identity || (e.Scheme == "digest" && strings.HasPrefix(have, identity+":"))

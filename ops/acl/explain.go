@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Permit says whether something is allowed, and why.
+// Permit records whether an action on a znode is allowed, and which ACL entry allows it.
 type Permit struct {
 	Action  string `json:"action"`
 	Allowed bool   `json:"allowed"`
@@ -18,7 +18,8 @@ type Permit struct {
 	Entry   string `json:"entry,omitempty"` // the entry that grants the permission
 }
 
-// Explain returns what a client with identities such as "digest:bob" may do with a znode.
+// Explain reports which actions on a znode are allowed for a client with the given identities, such as
+// "digest:bob".
 func Explain(ctx context.Context, conn *ops.Conn, path string, identities []string) ([]Permit, error) {
 	as := append(slices.Clip(identities), "world:anyone")
 	own, _, err := conn.ACL(ctx, path)
@@ -45,7 +46,7 @@ type action struct {
 	perm wire.Perm
 }
 
-// permits finds the entry of an ACL that allows each action to one of some identities.
+// permits finds, for each action, the first ACL entry that grants it to any of the identities.
 func permits(znode string, acl []wire.ACL, as []string, actions []action) []Permit {
 	all := make([]Permit, len(actions))
 	for i, act := range actions {
@@ -60,7 +61,7 @@ func permits(znode string, acl []wire.ACL, as []string, actions []action) []Perm
 	return all
 }
 
-// covers reports whether an entry is for an identity: its own, or a network that its address is in.
+// covers reports whether an entry applies to identity, either directly or through an IP range.
 func covers(e wire.ACL, identity string) bool {
 	if isEntryOf(e, identity) {
 		return true

@@ -1,4 +1,5 @@
-// Package acl reads, edits and explains the access control lists of many znodes.
+// Package acl reads, edits and explains the access control lists of many znodes. See [Read], [Change] and
+// [Explain].
 package acl
 
 import (
@@ -21,8 +22,8 @@ type List struct {
 // batchSize is how many ACLs are read together.
 const batchSize = 1000
 
-// Read returns the ACLs of the znodes at roots, and of all below them if recursive. It adds what it may not read
-// to failures, and leaves out descendants that are deleted meanwhile.
+// Read returns the ACLs of the znodes at roots and, if recursive is set, of their descendants. It adds
+// unreadable znodes to failures, and skips descendants that are deleted meanwhile.
 func Read(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, failures *ops.Failures) ([]List, error) {
 	paths := roots
 	if recursive {

@@ -78,7 +78,7 @@ func EncodingOf(data []byte) string {
 		return "zstd"
 	case bytes.HasPrefix(data, snappyMagic):
 		return "snappy"
-	case len(data) < 2 || data[0]&0x8f != 8 || binary.BigEndian.Uint16(data)%31 != 0: // no header of zlib
+	case len(data) < 2 || data[0]&0x8f != 8 || binary.BigEndian.Uint16(data)%31 != 0: // not a zlib header
 		return ""
 	}
 	r, err := zlib.NewReader(bytes.NewReader(data))
@@ -91,7 +91,8 @@ func EncodingOf(data []byte) string {
 	return "zlib"
 }
 
-// decodeIfZlib returns data unchanged unless it inflates: text may begin with the two bytes of a header.
+// decodeIfZlib decompresses data if it is valid zlib, and otherwise returns it unchanged. The two-byte header
+// is not enough to decide, because plain text can start with the same bytes.
 func decodeIfZlib(data []byte) ([]byte, error) {
 	plain, err := Decode(data, "zlib")
 	if err != nil && !errors.Is(err, errTooLong) {

@@ -1,2 +1,3 @@
-// Package content decompresses data and edits JSON in data from znodes. It does not use ZooKeeper.
+// Package content processes znode values. [Decode] decompresses them, and [Field] and [SetField] read and
+// edit JSON fields. The package does not contact ZooKeeper.
 package content

@@ -66,10 +66,10 @@ func ParseField(name string) (FieldPath, error) {
 	return FieldPath(strings.Join(parts, ".")), nil
 }
 
-// FieldPath is the name of a field in the syntax of the JSON library.
+// FieldPath is a field name in the path syntax of gjson. Use [ParseField] to create one.
 type FieldPath string
 
-// Field returns a field of a JSON object: the text of a string, otherwise JSON.
+// Field extracts a field from JSON data. It returns a string unquoted, and any other value as JSON.
 func Field(data []byte, field FieldPath) ([]byte, error) {
 	if !json.Valid(data) {
 		return nil, ErrNotJSON
@@ -84,8 +84,8 @@ func Field(data []byte, field FieldPath) ([]byte, error) {
 	return []byte(found.Raw), nil
 }
 
-// SetField returns data with a new value of a field, which is created if missing. A value that is no JSON is a
-// string. The rest of data keeps its content and format.
+// SetField returns a copy of data with field set to value, creating the field if necessary. A value that is
+// not valid JSON is stored as a string. The rest of data keeps its content and formatting.
 func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 	if len(bytes.TrimSpace(data)) == 0 {
 		data = []byte("{}")
@@ -109,7 +109,8 @@ var fieldPart = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
 // numericKey matches a part that [ParseField] has marked as a key, although it looks like an index.
 var numericKey = lazyregexp.New(`^\\[-0-9]+$`)
 
-// plainKeys returns field for reading, where the data decides between a key and an index.
+// plainKeys converts field to a path for reading. It removes the numeric key markers, because the existing
+// data determines whether a number is a key or an index.
 func plainKeys(field FieldPath) string {
 	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {
 		if numericKey().MatchString(part) {
@@ -119,8 +120,8 @@ func plainKeys(field FieldPath) string {
 	})
 }
 
-// forceKeys returns field for writing. The library makes a list for a number, unless ":" precedes it. A
-// numeric name is an index only in a list that exists.
+// forceKeys converts field to a path for writing. sjson creates an array for a numeric component unless it is
+// prefixed with ":". forceKeys adds that prefix to numeric keys, except where the parent is already an array.
 func forceKeys(data []byte, field FieldPath) string {
 	parent := gjson.ParseBytes(data)
 	return fieldPart().ReplaceAllStringFunc(string(field), func(part string) string {

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ACL requires an ACL that gives an identity all permissions of an entry such as "world:anyone:w". A digest
-// entry without a hash stands for every password of its user.
+// ACL selects znodes whose ACL grants at least the permissions in entry, such as "world:anyone:w". A digest
+// entry without a hash matches that user with any password.
 func (f *Filter) ACL(entry string) error {
 	wanted, err := ops.ParseACL(entry)
 	if err == nil {
@@ -24,7 +24,7 @@ func (f *Filter) ACL(entry string) error {
 // aclBatch is how many znodes have their ACLs read together.
 const aclBatch = 1000
 
-// byACL passes on the znodes that have the wanted entries.
+// byACL filters visits by the ACL conditions.
 func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops.Visit, error], failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		var batch []ops.Visit
@@ -62,7 +62,7 @@ func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 	}
 }
 
-// matchesACL checks the conditions on the ACL of a znode. One that could not be read fulfils none.
+// matchesACL checks the ACL conditions for a znode. An unreadable ACL never matches.
 func (f *Filter) matchesACL(v ops.Visit, acl []wire.ACL, unread error) bool {
 	grantsWanted := func(f *Filter) bool {
 		return !slices.ContainsFunc(f.wanted, func(e wire.ACL) bool { return !grants(acl, e) })

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// parseComparison reads what a number is compared with: ">=10", "=0", "<1.5M".
+// parseComparison parses a numeric comparison, such as ">=10", "=0" or "<1.5M", into a predicate.
 func parseComparison(text string) (func(int64) bool, error) {
 	operand := strings.TrimLeft(text, "<>=!")
 	scale := 1.0

@@ -21,7 +21,7 @@ import (
 // Filter is a set of conditions. Each method adds one, and a znode must fulfil all of them. The zero Filter
 // selects every znode.
 type Filter struct {
-	AdminPort int // where to ask for the sessions of an address, see [ops.Conn.Clients]
+	AdminPort int // AdminServer port for looking up sessions by client address; see [ops.Conn.Clients]
 
 	byPath    []func(path string) bool
 	byStat    []func(*ops.Stat) bool
@@ -29,14 +29,15 @@ type Filter struct {
 	addresses []owner
 	excluded  []*Filter
 	minDepth  int
-	maxDepth  *int     // nil is any
-	selectors []string // the texts of the conditions on paths
+	maxDepth  *int     // nil means no limit
+	selectors []string // source text of the path conditions
 }
 
-// SelectsAll reports whether f has no condition. The name "*" is none, nor is a depth or a negation.
+// SelectsAll reports whether f lacks a positive condition. Catch-all patterns such as "*", depth limits and
+// negations do not count.
 func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.wanted) == 0 }
 
-// Name requires a name that matches a pattern of sh.
+// Name requires a name that matches a shell glob.
 func (f *Filter) Name(text string) error {
 	f.selectors = append(f.selectors, text)
 	name, err := pattern.ParseName(text)
@@ -46,7 +47,7 @@ func (f *Filter) Name(text string) error {
 	return err
 }
 
-// NameInAnyCase is [Filter.Name] without regard to upper and lower case.
+// NameInAnyCase is a case-insensitive [Filter.Name].
 func (f *Filter) NameInAnyCase(text string) error {
 	f.selectors = append(f.selectors, strings.ToLower(text))
 	name, err := pattern.ParseName(strings.ToLower(text))
@@ -56,9 +57,9 @@ func (f *Filter) NameInAnyCase(text string) error {
 	return err
 }
 
-// Path requires a path that matches a pattern of sh as a whole. Its wildcards also match "/".
+// Path requires the whole path to match a shell glob. Wildcards also match "/".
 func (f *Filter) Path(text string) error {
-	const slash = "\x01" // no path has it, and the pattern of a name may
+	const slash = "\x01" // stands in for "/"; valid in name patterns, but never in paths
 	f.selectors = append(f.selectors, text)
 	whole, err := pattern.ParseName(strings.ReplaceAll(text, "/", slash))
 	switch {
@@ -68,14 +69,14 @@ func (f *Filter) Path(text string) error {
 		return fmt.Errorf("%q is no pattern: %w", text, errors.Unwrap(err))
 	case strings.Trim(text, "/*") != "" || text == "/":
 		f.byPath = append(f.byPath, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
-	default: // a depth, which protects nothing from a deletion
+	default: // only limits the depth, so negate twice to keep SelectsAll true
 		f.Not(&Filter{byPath: []func(string) bool{func(path string) bool { return !whole.Match(strings.ReplaceAll(path, "/", slash)) }}})
 	}
 	return nil
 }
 
-// Not requires that a znode fails at least one condition of other, apart from its depths. Where
-// that cannot be read, the znode is not selected.
+// Not excludes the znodes that match all conditions of other, ignoring its depth limits. A znode is also
+// excluded if the data needed to decide cannot be read.
 func (f *Filter) Not(other *Filter) {
 	f.excluded = append(f.excluded, other)
 	f.addresses = append(f.addresses, other.addresses...)
@@ -97,10 +98,11 @@ func (f *Filter) Regex(text string) error {
 	return err
 }
 
-// matchesEveryPath recognizes what an empty variable leaves of expressions such as "^/$APP.*".
+// matchesEveryPath recognizes catch-all expressions, such as the result of "^/$APP.*" when the shell variable
+// is empty.
 var matchesEveryPath = lazyregexp.New(`^(\$|\^?/?((\.\*)+\$?)?)$`)
 
-// Sequential requires a name that ends with a sequence number, and not with a time or a hash.
+// Sequential requires a name that ends with a sequence number, as opposed to a timestamp or a hash.
 func (f *Filter) Sequential() {
 	f.byPath = append(f.byPath, func(path string) bool { return sequence.After(path) > 0 || afterDigit().MatchString(path) })
 }
@@ -123,7 +125,7 @@ func (f *Filter) ModifiedAfter(t time.Time) {
 	f.byStat = append(f.byStat, func(s *ops.Stat) bool { return s.Modified().After(t) })
 }
 
-// Size requires a number of bytes that fulfils a comparison such as ">=10k".
+// Size requires a data size that satisfies a comparison such as ">=10k".
 func (f *Filter) Size(comparison string) error {
 	return f.compare(comparison, func(s *ops.Stat) int64 { return int64(s.DataLength) })
 }
@@ -141,13 +143,14 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 	return err
 }
 
-// Find visits the znodes at roots and below that fulfil all conditions. It reads what they need besides opts.
-// opts.HideKeepers has no effect if a condition names the keepers.
+// Find yields the znodes at and below roots that satisfy all conditions. In addition to opts, it reads any
+// metadata that the conditions need. opts.HideKeepers is ignored if a condition explicitly names placeholder
+// znodes.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
 	opts.HideKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(f.selectors...)
 	if f.maxDepth != nil {
-		opts.Depth = max(1, *f.maxDepth) // 0 would be all
+		opts.Depth = max(1, *f.maxDepth) // 0 would mean no limit
 	}
 	found := func(yield func(ops.Visit, error) bool) {
 		if err := f.findOwners(ctx, conn); err != nil {
@@ -171,7 +174,7 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 	return f.byACL(ctx, conn, found, failures)
 }
 
-// anyPart reports whether f or a filter that it excludes has a property.
+// anyPart reports whether has is true for f or for any of its negated filters.
 func (f *Filter) anyPart(has func(*Filter) bool) bool {
 	return has(f) || slices.ContainsFunc(f.excluded, has)
 }

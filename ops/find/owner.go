@@ -12,7 +12,7 @@ import (
 
 // owner is a condition on the session of an ephemeral znode.
 type owner struct {
-	address  string // empty if the session is known
+	address  string // empty if the owner was given as a session ID
 	sessions map[int64]bool
 }
 
@@ -55,7 +55,7 @@ func isHost(s string) bool {
 	return err == nil
 }
 
-// hostOf returns the IP address of a client. Java writes that of IPv6 without brackets, too.
+// hostOf returns the IP address in a client's HOST:PORT. Java may omit the brackets around an IPv6 address.
 func hostOf(client string) netip.Addr {
 	host, _ := netip.ParseAddr(strings.Trim(client[:max(0, strings.LastIndexByte(client, ':'))], "[]"))
 	return host

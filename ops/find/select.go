@@ -1,6 +1,7 @@
-// Package find selects znodes by pattern or by conditions, and measures subtrees.
+// Package find searches for znodes and measures subtrees. [Matches] expands globs, [Filter] selects znodes by
+// conditions, and [Usages] adds up sizes.
 //
-// Its functions add a znode that may not be read to [ops.Failures], and continue with the others.
+// These functions record unreadable znodes in [ops.Failures] and continue with the rest.
 package find
 
 import (
@@ -11,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Matches replaces each pattern by the znodes that match it. A pattern that none matches stays, and is
-// then reported as a znode that does not exist.
+// Matches expands glob patterns into znode paths. As in sh, a pattern without matches is returned unchanged,
+// so that the caller later reports it as a missing znode.
 func Matches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
 	for _, pattern := range patterns {
 		found, err := conn.Glob(ctx, pattern)
@@ -29,8 +30,8 @@ func Matches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []st
 	return paths, failures, nil
 }
 
-// Subtrees visits the znodes at roots and all below them. Those that cannot be read are added to
-// failures, and the others are visited.
+// Subtrees yields the znodes at and below roots. An unreadable znode is added to failures and yielded with
+// its Err field set.
 func Subtrees(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for _, root := range roots {

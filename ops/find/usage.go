@@ -15,11 +15,11 @@ type Usage struct {
 	Znodes int    `json:"znodes"` // including the znode at Path
 }
 
-// Usages measures the subtrees at roots and, down to depth, those below. The largest come first.
-// Keepers do not count.
+// Usages returns the sizes of the subtrees at roots and at their descendants down to depth, largest first.
+// Placeholder znodes (see [ops.ScanOptions]) are not counted.
 func Usages(ctx context.Context, conn *ops.Conn, roots []string, depth int, failures *ops.Failures) ([]Usage, error) {
 	var all []Usage
-	var open []int // the subtrees that the visited znode is in, by their index
+	var open []int // indexes in all of the subtrees that contain the current znode
 	for v, err := range Subtrees(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, failures) {
 		if err != nil {
 			return nil, err

@@ -12,12 +12,12 @@ import (
 type cleaner struct {
 	*Mirror
 
-	wanted map[string]bool // files and directories of znodes
-	denied map[string]bool // those of znodes that may not be read
+	wanted map[string]bool // files and directories that correspond to znodes
+	denied map[string]bool // files and directories of unreadable znodes
 }
 
-// clean cleans a directory. The znodes below one that may not be read are unknown: with
-// unknown set, what the mirror has written stays.
+// clean removes stale entries from a directory, recursively. unknown is set below an unreadable znode. The
+// znodes there cannot be listed, so the mirror's files are kept.
 func (c *cleaner) clean(name string, unknown bool) error {
 	entries, err := c.files.ReadDir(name)
 	if err != nil {
@@ -55,7 +55,7 @@ func (c *cleaner) entry(name string, isDir, unknown bool) error {
 	if err := c.clean(name, unknown); err != nil || wanted {
 		return err
 	}
-	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // what is in the way was reported
+	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // the remaining files have already been reported
 		return err
 	}
 	return nil

@@ -1,13 +1,14 @@
-// Package mirror copies a subtree of znodes into a directory and keeps the copy up to date.
+// Package mirror copies a subtree of znodes into a directory and keeps the copy up to date. [New] makes the
+// initial copy, and [Mirror.Apply] applies watch events to it.
 //
-// Package folder says which file stands for a znode. A file is replaced whole or not at all.
+// Package folder defines how znodes map to files. Each file is replaced atomically.
 //
-// The package deletes and replaces only what it has written itself, which it remembers in the
-// directory. What it cannot copy it reports as a [Problem], and continues: a znode that may not be
-// read keeps the file that it has.
+// A mirror keeps a manifest in the directory, and by default deletes or replaces only files that it wrote
+// itself. If a znode cannot be copied, the mirror reports a [Problem] and continues. An unreadable znode
+// keeps its existing file.
 //
-// It writes to no ensemble, and never through a symbolic link that leads out of the directory. An
-// ephemeral znode gets a file like any other, and a mark that keeps an apply from creating it.
+// A mirror never writes to ZooKeeper, and never follows a symbolic link out of the directory. Ephemeral
+// znodes get files too, but are marked so that 'zooctl apply' does not recreate them.
 package mirror
 
 import (
@@ -24,18 +25,18 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// ErrForeign means that the directory has other content than the mirror of this znode.
+// ErrForeign means that the directory is not empty and is not a mirror of this znode.
 var ErrForeign = errors.New("the directory is neither empty nor the mirror of this znode")
 
-// Options change how a directory is kept.
+// Options configures a Mirror.
 type Options struct {
-	// DeleteExtra deletes what the subtree does not have, also if the mirror has not written it, so that
-	// the directory is an exact copy.
+	// DeleteExtra makes the directory an exact copy. Files without a corresponding znode are deleted, even if
+	// the mirror did not write them.
 	DeleteExtra bool
 	// MustExist makes New fail with [ops.ErrNoNode], and touch nothing, if the subtree does not exist.
 	MustExist bool
-	// Mode, if not 0, is the permissions of the files. Directories can be entered by those who may read the files.
-	// With 0, only the owner has access to what is new, and what exists keeps its permissions.
+	// Mode, if not 0, sets the file permissions. Directories are made accessible to anyone who may read the
+	// files. If Mode is 0, new files are private to their owner and existing files keep their permissions.
 	Mode fs.FileMode
 	// Source, if set, says where the subtree comes from, such as the servers and the chroot. See [SourceOf].
 	Source string
@@ -43,24 +44,24 @@ type Options struct {
 	Report func(Problem)
 }
 
-// Mirror is a directory that is kept like a subtree.
+// Mirror keeps a directory in sync with a subtree.
 type Mirror struct {
 	w          *watch.Watcher
-	top        string // the znode
+	top        string // root of the mirrored subtree
 	opts       Options
-	dirs       *folder.Dirs    // for the records
-	files      filetree.Target // for the files of znodes
+	dirs       *folder.Dirs    // used for the mirror's metadata files
+	files      filetree.Target // used for the znodes' files
 	written    *writtenFiles
-	adopt      bool                      // files of znodes count as the mirror's own: the directory has no list
+	adopt      bool                      // there is no manifest yet, so treat the files of znodes as the mirror's own
 	problems   map[string]Problem        // by file
-	unreported map[string]bool           // those that are not reported yet
-	missing    map[string]folder.Absence // as the directory records them; nil at first
+	unreported map[string]bool           // files whose problems have not been reported yet
+	missing    map[string]folder.Absence // as last written by recordMissing; initially nil
 }
 
 // Open is [New] without options.
 func Open(w *watch.Watcher, top, dir string) (*Mirror, error) { return New(w, top, dir, Options{}) }
 
-// New creates dir, unless it exists, and makes it like the subtree at top, which w watches
+// New creates dir if necessary and synchronizes it with the subtree at top. w must watch that subtree
 // recursively and with values.
 func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	if err := opts.checkExists(w, top, dir); err != nil {
@@ -75,7 +76,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	}
 	m := newMirror(w, top, opts)
 	m.dirs = &folder.Dirs{Top: root}
-	if err = m.claim(); err == nil { // nothing is touched before
+	if err = m.claim(); err == nil { // claim the directory before changing any file in it
 		m.files = filetree.KeepApart(filetree.Disk{Dirs: m.dirs}, dir)
 		err = m.markUnfinished()
 	}
@@ -99,24 +100,25 @@ func newMirror(w *watch.Watcher, top string, opts Options) *Mirror {
 	}
 }
 
-// Close leaves the directory as it is.
+// Close releases the mirror's file handles. It does not change the directory.
 func (m *Mirror) Close() {
 	m.written.close()
 	m.dirs.Close()
 }
 
-// removalMark is in the list of written files from before a file is removed until ClearRemoved. No file has this name.
+// removalMark is a special manifest entry that is added before any file is removed, and stays until
+// ClearRemoved. It cannot collide with a file name.
 const removalMark = "/removed"
 
-// HasRemoved reports whether this or an earlier mirror has removed files from the directory since ClearRemoved. If
-// the subtree is gone, nothing else shows that the directory has changed.
+// HasRemoved reports whether this or an earlier Mirror has removed files from the directory since the last
+// ClearRemoved. If the whole subtree was deleted, this is the only sign that the directory changed.
 func (m *Mirror) HasRemoved() bool { return m.written.has(removalMark) }
 
-// ClearRemoved records that the users of the directory have been told of its changes.
+// ClearRemoved resets HasRemoved. Call it after notifying the directory's consumers of the changes.
 func (m *Mirror) ClearRemoved() error { return m.written.remove(removalMark) }
 
-// readRecords learns which files are the mirror's own. It fails if the directory is neither empty nor the mirror of
-// the znode.
+// readRecords loads the manifest and reports whether the directory is already a mirror of the znode. It fails
+// for any other non-empty directory.
 func (m *Mirror) readRecords() (known bool, err error) {
 	if known, err = isMirrorOf(m.top, m.dirs.Top); err != nil {
 		return false, err
@@ -142,7 +144,7 @@ func (m *Mirror) claim() error {
 	return m.written.compact()
 }
 
-// syncAll makes the whole directory like the subtree.
+// syncAll synchronizes the whole directory with the subtree.
 func (m *Mirror) syncAll() error {
 	c := cleaner{Mirror: m, wanted: map[string]bool{".": true, folder.Value: true}, denied: make(map[string]bool)}
 	for z := range m.w.All() {
@@ -184,7 +186,7 @@ func (m *Mirror) markFinished() error {
 	return m.written.compact()
 }
 
-// Apply brings the directory up to date after w has returned events.
+// Apply updates the directory for events returned by the mirror's Watcher.
 func (m *Mirror) Apply(events []watch.Event) error {
 	for _, e := range events {
 		if e.Kind == watch.Gap {
@@ -203,7 +205,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 		for _, znode := range steps {
 			if err := m.update(znode); err != nil {
-				_ = m.markUnfinished() // a full disk may refuse this, too
+				_ = m.markUnfinished() // best effort; this can also fail on a full disk
 				return err
 			}
 		}
@@ -217,7 +219,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 	return m.recordMissing()
 }
 
-// retryShared gives a file to the znodes whose name another one had.
+// retryCollisions retries the znodes whose file name collided with another znode's.
 func (m *Mirror) retryShared() error {
 	var shared []string
 	for _, p := range m.problems {
@@ -234,8 +236,8 @@ func (m *Mirror) retryShared() error {
 	return nil
 }
 
-// update makes the file or directory of a znode like the znode is now. What affects this znode
-// alone is no error, but a Problem.
+// update synchronizes the file or directory of one znode. A failure that affects only this znode is recorded
+// as a Problem instead of being returned.
 func (m *Mirror) update(znode string) error {
 	name := m.name(znode)
 	err := m.put(znode, name)
@@ -243,7 +245,7 @@ func (m *Mirror) update(znode string) error {
 		err = sameFile(bad.For(znode))
 	}
 	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isLocal() {
-		err = bad.Err // the Problem names the file
+		err = bad.Err // the Problem already contains the file name
 	}
 	if p := (Problem{Znode: znode, File: name, Err: err}); err != nil && !p.isLocal() {
 		return err
@@ -265,7 +267,7 @@ func (m *Mirror) put(znode, name string) error {
 		return m.writeLeaf(name, z.Data, z.Stat.EphemeralOwner != 0)
 	case !ok && znode != m.top:
 		if err := m.removeDir(name); err != nil {
-			if errors.Is(err, ErrInTheWay) { // the directory has foreign files, and stays
+			if errors.Is(err, ErrInTheWay) { // keep a directory that contains someone else's files
 				return nil
 			}
 			return err
@@ -282,7 +284,8 @@ func (m *Mirror) put(znode, name string) error {
 	return m.removeFile(value)
 }
 
-// writeLeaf keeps the mark of an ephemeral znode for as long as its value is in the file.
+// writeLeaf writes the file for a childless znode. The ephemeral marker is added before the write and removed
+// after it, so that an ephemeral znode's value is never on disk unmarked.
 func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	if ephemeral {
 		if _, err := m.find(name); err != nil { // the file may belong to another znode
@@ -298,7 +301,7 @@ func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	return m.written.remove(folder.EphemeralMark + name)
 }
 
-// find returns what has a name, or nil.
+// lstatIfExists is like Lstat, but returns nil without an error if the file does not exist.
 func (m *Mirror) find(name string) (fs.FileInfo, error) {
 	info, err := m.files.Lstat(name)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -307,7 +310,8 @@ func (m *Mirror) find(name string) (fs.FileInfo, error) {
 	return info, err
 }
 
-// create lists a name as written, and calls write. The directory above is missing if its znode may not be read.
+// create adds name to the manifest and calls write. If necessary, it creates the parent directory, which is
+// missing when the parent znode is unreadable.
 func (m *Mirror) create(name string, write func() error) error {
 	if err := m.written.add(name); err != nil {
 		return err
@@ -321,7 +325,7 @@ func (m *Mirror) create(name string, write func() error) error {
 	return err
 }
 
-// makeDir makes a directory, and those above it, in place of a file.
+// makeDir creates a directory and its parents. It replaces a file of that name if the mirror owns the file.
 func (m *Mirror) makeDir(name string) error {
 	if name == "." {
 		return m.setDirMode(name)
@@ -352,8 +356,9 @@ func (m *Mirror) makeDir(name string) error {
 	return m.setDirMode(name)
 }
 
-// removeDir removes a directory, if name is one, with the value in it. It fails with ErrInTheWay if
-// others have made the directory or something in it: what the mirror had there is gone already.
+// removeDir removes name and the value file in it, if name is a directory. The mirror has already removed its
+// other files there. So unless DeleteExtra is set, removeDir fails with ErrInTheWay if anything is left, or
+// if the mirror did not create the directory.
 func (m *Mirror) removeDir(name string) error {
 	if info, err := m.files.Lstat(name); err != nil || !info.IsDir() {
 		return ignoreNotExist(err)
@@ -397,7 +402,7 @@ func (m *Mirror) removeFile(name string) error {
 	return errors.Join(m.written.remove(name), m.written.remove(folder.EphemeralMark+name))
 }
 
-// ignoreNotExist is err, unless err says that there is no such file.
+// ignoreNotExist returns nil if err means that the file does not exist, and otherwise err.
 func ignoreNotExist(err error) error {
 	_, another := errors.AsType[*filetree.SpellingError](err)
 	if another || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {

@@ -20,7 +20,8 @@ func (o Options) fileMode(old fs.FileInfo) fs.FileMode {
 
 func (o Options) dirMode() fs.FileMode { return 0o700 | o.Mode.Perm() | (o.Mode&0o044)>>2 }
 
-// setDirMode applies Options.Mode to a directory. Its setgid bit stays, since that chooses the group of new files.
+// setDirMode applies Options.Mode to a directory. It preserves the setgid bit, which determines the group of
+// new files.
 func (m *Mirror) setDirMode(name string) error {
 	if m.opts.Mode == 0 {
 		return nil
@@ -32,7 +33,8 @@ func (m *Mirror) setDirMode(name string) error {
 	return m.files.Chmod(name, m.opts.dirMode()|info.Mode()&fs.ModeSetgid)
 }
 
-// makeDirs creates dir and its missing parents. Whatever the umask, the readers of Options.Mode can enter them.
+// makeDirs creates dir and its missing parents. Regardless of the umask, they are accessible to everyone whom
+// Options.Mode allows to read.
 func (o Options) makeDirs(dir string) error {
 	dir = filepath.Clean(dir)
 	if _, err := os.Stat(dir); o.Mode == 0 || !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {

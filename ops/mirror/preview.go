@@ -11,14 +11,14 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// Change is what a mirror would do to a file.
+// Change is a file operation reported by [Preview].
 type Change struct {
 	Action string `json:"action"` // "create", "replace" or "delete"
 	File   string `json:"file"`   // relative to the directory; it ends with "/" for an empty directory
 }
 
-// Preview returns what [New] would do to the files in dir, sorted by their names. It writes nothing, and leaves out
-// modes and the mirror's own records.
+// Preview is a dry run of [New]. It returns the changes to the files in dir, sorted by name. Permission
+// changes and the mirror's metadata files are omitted.
 func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) {
 	if err := opts.checkExists(w, top, dir); err != nil {
 		return nil, err

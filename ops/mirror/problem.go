@@ -12,8 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// Reasons why the directory differs from the subtree, besides [ops.ErrNoAuth] and names that the
-// file system does not take.
+// Possible causes of a [Problem]. Others are [ops.ErrNoAuth] and file names that the file system rejects.
 var (
 	ErrInTheWay = errors.New("a file or directory that the mirror did not write is in the way")
 	ErrExtra    = errors.New("no znode has this name, and the mirror did not write it")
@@ -21,21 +20,22 @@ var (
 
 // Problem is a difference between the directory and the subtree.
 type Problem struct {
-	Znode string // empty if there is none
+	Znode string // empty if the file has no znode
 	File  string // relative to the directory
 	Err   error
 }
 
-// sameFile is [folder.ErrSameFile] with the other znode. It is comparable, so that it is reported once.
+// sameFileError is a [folder.ErrSameFile] whose text names the other znode. It is comparable, so that
+// duplicates are not reported again.
 type sameFile string
 
 func (e sameFile) Error() string { return string(e) }
 func (sameFile) Unwrap() error   { return folder.ErrSameFile }
 
-// nameless are the errors of names that a file system does not take.
+// invalidNameErrors are the errors with which a file system rejects a name.
 var nameless = []error{syscall.ENAMETOOLONG, syscall.EILSEQ, syscall.EINVAL}
 
-// isLocal reports whether the problem leaves all other znodes alone.
+// isLocal reports whether the problem is limited to this znode, so that mirroring can continue.
 func (p Problem) isLocal() bool {
 	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, folder.ErrSameFile, syscall.ENOTDIR}, nameless...), func(err error) bool { return errors.Is(p.Err, err) })
 }
@@ -53,7 +53,8 @@ func (m *Mirror) setProblem(p Problem) {
 	}
 }
 
-// reportNewProblems reports the problems that are new. One may have been solved by the next step.
+// reportNewProblems reports new problems. It runs after a batch of updates, because a later update in the
+// batch may resolve a problem.
 func (m *Mirror) reportNewProblems() {
 	if m.opts.Report != nil {
 		for _, name := range slices.Sorted(maps.Keys(m.unreported)) {
@@ -65,13 +66,15 @@ func (m *Mirror) reportNewProblems() {
 	clear(m.unreported)
 }
 
-// markUnfinished keeps an apply from taking the directory for the whole subtree, until recordMissing has run.
+// markUnfinished marks the directory as incomplete until recordMissing runs, so that 'zooctl apply' does not
+// treat it as a full copy.
 func (m *Mirror) markUnfinished() error {
 	m.missing = nil
 	return folder.WriteMissing(m.dirs.Top, map[string]folder.Absence{"": folder.Unfinished})
 }
 
-// recordMissing notes in the directory which znodes it lacks, so that an apply does not delete them.
+// recordMissing records in the directory which znodes could not be copied, so that 'zooctl apply' does not
+// delete them.
 func (m *Mirror) recordMissing() error {
 	missing := make(map[string]folder.Absence)
 	for _, p := range m.problems {
@@ -93,13 +96,13 @@ func (m *Mirror) recordMissing() error {
 	return nil
 }
 
-// failsWithParent reports whether a znode has no file only because the one above it has no directory.
+// failsWithParent reports whether p is only a consequence of failing to create the parent's directory.
 func (m *Mirror) failsWithParent(p Problem) bool {
 	above, ok := m.problems[path.Dir(p.File)]
 	return ok && p.File != "." && p.Znode != "" && above.Znode != "" && !errors.Is(p.Err, ops.ErrNoAuth) && !errors.Is(above.Err, ops.ErrNoAuth)
 }
 
-// Problems returns the present differences, in the order of the files.
+// Problems returns the current problems, sorted by file name.
 func (m *Mirror) Problems() []Problem {
 	var all []Problem
 	for _, name := range slices.Sorted(maps.Keys(m.problems)) {

@@ -26,12 +26,13 @@ func isMirrorOf(top string, dir *os.Root) (bool, error) {
 	return false, err
 }
 
-// checkExists applies MustExist. A foreign directory is the worse mistake, so its error comes first.
+// checkExists enforces MustExist. If the directory also has unrelated content, it returns ErrForeign, the
+// more serious error.
 func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
 	if _, exists := w.Get(top); exists || !o.MustExist {
 		return nil
 	}
-	if root, err := os.OpenRoot(dir); err == nil { // a directory that cannot be read is not foreign
+	if root, err := os.OpenRoot(dir); err == nil { // skip the check if the directory cannot be opened
 		defer func() { _ = root.Close() }() // it was only read
 		if _, err := isMirrorOf(top, root); errors.Is(err, ErrForeign) {
 			return err
@@ -40,14 +41,14 @@ func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
 	return &ops.Error{Op: "mirror", Path: top, Err: ops.ErrNoNode}
 }
 
-// name returns the file or directory of a znode, relative to the top.
+// name returns the file name for a znode, relative to the mirror directory.
 func (m *Mirror) name(znode string) string { return folder.Name(strings.TrimPrefix(znode, m.top)) }
 
-// isLeaf reports whether a znode is a file, and not a directory.
+// isLeaf reports whether a znode is stored as a file rather than a directory.
 func (m *Mirror) isLeaf(z watch.Znode) bool { return z.Path != m.top && z.Stat.NumChildren == 0 }
 
 // owns reports whether the file or directory of a znode may be replaced or deleted.
 func (m *Mirror) owns(name string) bool { return m.adopt || m.ownsExtra(name) }
 
-// ownsExtra reports whether a file or directory that stands for no znode may be deleted.
+// ownsExtra reports whether a file or directory without a corresponding znode may be deleted.
 func (m *Mirror) ownsExtra(name string) bool { return m.opts.DeleteExtra || m.written.has(name) }

@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// sourceMark and [Options.Source] are a name in the list of written files, where older programs leave it alone. No
-// file has such a name.
+// sourceMark is the prefix of the manifest entry that stores [Options.Source]. Older releases preserve such
+// an entry, and it cannot collide with a file name.
 const sourceMark = "/source/"
 
-// SourceOf returns the [Options.Source] with which dir was last made the mirror of top. It is "" if dir is no such
-// mirror, or does not say.
+// SourceOf returns the [Options.Source] recorded in dir. It returns "" if dir is not a mirror of top or has
+// no recorded source.
 func SourceOf(top, dir string) string {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -22,18 +22,19 @@ func SourceOf(top, dir string) string {
 	}
 	written, _, err := openWritten(root)
 	if err != nil {
-		return "" // New reports it
+		return "" // New will report the error
 	}
 	return written.source()
 }
 
-// SetSource records that another writer has filled the mirror in dir from source. It does nothing to other folders.
+// SetSource records that another writer has filled the mirror in dir from source. It does nothing if dir has
+// no mirror manifest.
 func SetSource(dir, source string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = root.Close() }() // it has no buffer
+	defer func() { _ = root.Close() }() // nothing to flush
 	written, listed, err := openWritten(root)
 	if err != nil || !listed || written.source() == source {
 		return err
@@ -54,7 +55,7 @@ func (l *writtenFiles) source() string {
 	return ""
 }
 
-// setSource replaces the recorded source, unless the new one is unknown.
+// setSource replaces the recorded source. An empty source is ignored.
 func (l *writtenFiles) setSource(source string) error {
 	old := l.source()
 	if source == "" || source == old {

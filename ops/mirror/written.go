@@ -12,16 +12,17 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
 
-// writtenFiles lists the files that the mirror has written. A name is on disk before its file is.
+// manifest is the set of files that the mirror has written. It is stored as an append-only log of "+name" and
+// "-name" lines. A name is logged before its file is created.
 type writtenFiles struct {
 	root  *os.Root
 	names map[string]bool
 	file  *os.File
-	lines int // in the file
+	lines int // number of lines in the log
 }
 
-// openWritten reads the list of a directory. listed is false if there is none. Nothing is written
-// before compact is called.
+// openManifest reads a directory's manifest. listed is false if there is none. Changes stay in memory until
+// the first call to compact.
 func openWritten(root *os.Root) (l *writtenFiles, listed bool, err error) {
 	l = &writtenFiles{root: root, names: make(map[string]bool)}
 	f, err := root.Open(folder.Written)
@@ -79,13 +80,13 @@ func (l *writtenFiles) append(line string) error {
 	return err
 }
 
-// compact replaces the file by one with a line for each name.
+// compact rewrites the log with one line per name, and opens it for appending.
 func (l *writtenFiles) compact() error {
 	var text []byte
 	for name := range l.names {
 		text = append(text, "+"+name+"\n"...)
 	}
-	l.close() // Windows may replace no file that is open
+	l.close() // Windows cannot replace an open file
 	if err := atomicfile.WriteUnsynced(l.root, folder.Written, filetree.Temporary, text); err != nil {
 		return err
 	}

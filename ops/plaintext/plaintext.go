@@ -1,8 +1,8 @@
-// Package plaintext reads text files of users: with or without a byte-order mark, in UTF-8 or UTF-16, with the
-// line ends of Unix or Windows.
+// Package plaintext reads user-supplied text in UTF-8 or UTF-16, with or without a byte-order mark, and with
+// Unix or Windows line endings. Use [NewReader] for streams and [ReadFile] for whole files.
 //
-// It refuses text with an ambiguous encoding, with the number of the line and a command that converts it. It
-// never replaces a character.
+// If the encoding is ambiguous, a Reader returns an error with the line number and a command that converts
+// the text. It never substitutes replacement characters.
 package plaintext
 
 import (
@@ -31,7 +31,7 @@ var ErrTooLong = errors.New("the line is too long")
 
 // Error is the reason why a line cannot be read. It wraps [ErrText] or [ErrTooLong].
 type Error struct {
-	Line int    // from 1
+	Line int    // 1-based
 	Text string // the problem and its solution
 	Err  error
 }
@@ -39,14 +39,14 @@ type Error struct {
 func (e *Error) Error() string { return fmt.Sprintf("line %d %s", e.Line, e.Text) }
 func (e *Error) Unwrap() error { return e.Err }
 
-// Reader reads single lines, or the whole text as UTF-8 with the line ends of Unix.
+// Reader decodes text to UTF-8 with Unix line endings, either line by line or as an [io.Reader].
 type Reader struct {
 	// MaxLine is the maximum length of a line in bytes; 0 is no limit.
 	MaxLine int
-	// UTF8 refuses text that is neither UTF-8 nor UTF-16 with a byte-order mark. Without it, such bytes are
-	// returned unchanged, since names of files may contain any bytes.
+	// UTF8 rejects text that is neither UTF-8 nor UTF-16 with a byte-order mark. If it is false, invalid
+	// bytes are passed through, since file names may contain arbitrary bytes.
 	UTF8 bool
-	// RefuseCR makes Read refuse lines that end with CR alone, as Line does.
+	// RefuseCR makes Read reject text with CR-only line endings, as Line always does.
 	RefuseCR bool
 
 	in      *bufio.Reader
@@ -62,8 +62,8 @@ func NewReader(r io.Reader) *Reader { return &Reader{in: bufio.NewReaderSize(r, 
 // Waits reports whether reading the next line may block.
 func (r *Reader) Waits() bool { return r.in.Buffered() == 0 }
 
-// Line returns the next line without its end, and [io.EOF] after the last one. The caller may
-// keep it.
+// Line returns the next line without its line ending, or [io.EOF] after the last line. The caller may retain
+// the slice.
 func (r *Reader) Line() ([]byte, error) {
 	line, ended, err := r.next()
 	if err == nil && !ended {
@@ -75,7 +75,7 @@ func (r *Reader) Line() ([]byte, error) {
 	return line, nil
 }
 
-// checkLast refuses text that is a single line only because its lines end with CR.
+// checkCROnly rejects text that appears to be a single line because it uses CR-only line endings.
 func (r *Reader) checkLast(line []byte) error {
 	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
 		return r.refuse(ErrText, `ends with CR alone, as old Macs save it: `+convertLineEnds.With())
@@ -116,8 +116,8 @@ func (r *Reader) next() (line []byte, ended bool, err error) {
 	return line, ended, r.checkEncoding(line)
 }
 
-// skipMark detects the encoding by the byte-order mark. It reads no more bytes than must follow: the first
-// line may have one byte, and the next line may come much later.
+// skipBOM detects the encoding from the byte-order mark. It peeks past the first byte only if that could
+// start a mark. Otherwise a one-byte first line would block until more input arrives.
 func (r *Reader) skipMark() error {
 	first, err := r.in.Peek(1)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // ErrTooLarge means that input is larger than its limit.
 var ErrTooLarge = errors.New("the input is too large")
 
-// ReadAll returns the bytes of r unchanged. It refuses more than limit bytes.
+// ReadAll returns the bytes of r unchanged. It fails with [ErrTooLarge] if there are more than limit.
 func ReadAll(r io.Reader, limit int) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
 	if err == nil && len(data) > limit {
@@ -21,7 +21,7 @@ func ReadAll(r io.Reader, limit int) ([]byte, error) {
 	return data, err
 }
 
-// ReadFile is [ReadAll] and [Normalize] for a file or a named pipe.
+// ReadFile reads a file or named pipe of at most limit bytes, and applies [Normalize].
 func ReadFile(name string, limit int) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -46,11 +46,11 @@ func Normalize(data []byte) []byte {
 	return bytes.ReplaceAll(text, []byte("\n\ufeff"), []byte("\n"))
 }
 
-// isBinary reports whether r is a control character that text does not have.
+// isBinary reports whether r is a control character that does not occur in text.
 func isBinary(r rune) bool { return r < '\t' }
 
-// Secret returns the secret in the content of a file, without what editors add: a byte-order mark,
-// the last line end, and blank lines after it. Blanks in the line of the secret belong to it.
+// Secret extracts a secret from a file's content. It strips the byte-order mark, final line ending and
+// trailing blank lines that editors add. Spaces on the secret's own line are preserved.
 func Secret(data []byte) []byte {
 	text := Normalize(data)
 	end := len(bytes.TrimRight(text, " \t\r\n"))

@@ -1,7 +1,7 @@
-// Package reexec starts helper processes of the same program, such as a server or a guard.
+// Package reexec re-executes the current program as a helper process, such as a server or a watchdog.
 //
-// A package registers its roles when it is initialised. main and TestMain must call [Child] first. In a
-// program that does not, [Command] fails, because the helper would run main a second time.
+// A package calls [Register] during initialization for each role that a helper can have. main and TestMain
+// must call [Child] first. Otherwise [Command] fails, because the helper would run main a second time.
 package reexec
 
 import (
@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 )
 
-// variable contains the role of a helper process.
+// roleVariable is the environment variable that holds a helper process's role.
 const variable = "ZOOCTL_CHILD"
 
 // ErrChildNotCalled means that the program does not call Child.
@@ -31,9 +31,9 @@ func Register(role string, run func() int) bool {
 	return true
 }
 
-// Child must be the first call in main and in TestMain. In a helper process it runs the role, and then returns
-// its exit code and true; the caller exits with that code. It removes the variable first, so that further
-// processes do not inherit it.
+// Child must be the first call in main and in TestMain. In a helper process, it runs the role and returns the
+// exit code and true; the caller must exit with that code. Child unsets the role's environment variable
+// first, so that subprocesses do not inherit it.
 func Child() (code int, ok bool) {
 	called.Store(true)
 	run := roles[os.Getenv(variable)]
@@ -60,7 +60,7 @@ func Command(role, title string, env []string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// running is the program of this process on Linux, even if its file was deleted or replaced.
+// procSelfExe refers to the running executable on Linux, even if its file was deleted or replaced.
 const running = "/proc/self/exe"
 
 // executable returns the path of this program. An upgrade, or the end of 'go run', may have removed the file.
@@ -71,12 +71,13 @@ func executable() (string, error) {
 		return exe, err
 	}
 	if there, err := os.Stat(exe); err == nil && os.SameFile(mine, there) {
-		return exe, nil // so process lists show its name
+		return exe, nil // prefer the real path, so that process lists show the program's name
 	}
 	return running, nil
 }
 
-// Is reports whether an environment, as the system shows it, belongs to a process in a role.
+// Is reports whether environ, a NUL-separated environment as in /proc/PID/environ, belongs to a helper with
+// the given role.
 func Is(environ []byte, role string) bool {
 	return strings.Contains("\x00"+string(environ)+"\x00", "\x00"+variable+"="+role+"\x00")
 }

@@ -7,11 +7,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Changes follows the znodes of opts.Paths and yields each change, until ctx ends or the caller leaves the loop.
-// It has a session of its own, and opens another when that is lost; an event of the kind [Gap] then says that
-// changes may be missing.
+// Changes watches opts.Paths and yields each change until ctx is done or the caller stops iterating. It opens
+// its own session and replaces it if it is lost. A [Gap] event then indicates that changes may have been
+// missed.
 //
-// An error is the last thing that it yields: the cause of ctx, or an error of [Open] or [Watcher.Next].
+// The sequence stops after an error, which is either the cause of ctx or an error from [Open] or
+// [Watcher.Next].
 func Changes(ctx context.Context, cfg ops.Config, opts Options) iter.Seq2[Event, error] {
 	dial := func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		cfg := cfg
@@ -30,7 +31,7 @@ func Changes(ctx context.Context, cfg ops.Config, opts Options) iter.Seq2[Event,
 	}
 }
 
-// yieldChanges returns nil when yield wants no more.
+// yieldChanges passes events to yield. It returns nil once yield returns false.
 func yieldChanges(ctx context.Context, dial Dial, opts Options, yield func(Event, error) bool) error {
 	w, err := Open(ctx, dial, opts)
 	if err != nil {

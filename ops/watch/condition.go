@@ -94,13 +94,13 @@ func isNumeric(field string) bool {
 	return field == "version" || field == "size" || field == "children"
 }
 
-// names reports whether the condition asks for a kind of event by its name.
+// mentionsKind reports whether the condition explicitly asks for events of kind k.
 func (c Condition) names(k Kind) bool {
 	return c.field == "event" && (c.op == "=" || c.op == "~") && strings.Contains(c.operand, string(k))
 }
 
-// Check fails if no event of a watch with opts can fulfil the condition, or if its author has probably meant another.
-// The error has the form to type.
+// Check returns an error if a watch with opts can never satisfy the condition, or if the condition is
+// probably a typo. The error suggests a correction.
 func (c Condition) Check(opts Options) error {
 	bad := func(format string, args ...any) error {
 		return fmt.Errorf("%w %q: %s", ErrCondition, c.text, fmt.Sprintf(format, args...))
@@ -124,13 +124,13 @@ func (c Condition) Check(opts Options) error {
 	return nil
 }
 
-// Valued reports whether the condition needs values: see Options.Values.
+// Valued reports whether the condition tests the znode's value, which requires Options.Values.
 func (c Condition) Valued() bool { return c.field == "value" }
 
 // String returns the condition as it was written.
 func (c Condition) String() string { return c.text }
 
-// Of reports whether an event fulfils the condition. For a deleted znode, its last state counts.
+// Of reports whether event e satisfies the condition. For a deletion, it tests the znode's last known state.
 func (c Condition) Of(e Event) bool {
 	z := Znode{e.Path, e.Stat, e.Data}
 	if e.Kind == Deleted {

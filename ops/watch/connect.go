@@ -11,10 +11,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// retryPause is the pause before servers that lag behind are asked again.
+// retryPause is the delay before retrying servers that lag behind.
 const retryPause = 100 * time.Millisecond
 
-// needsReconnect reports whether err means that a connection or session has ended and must be replaced.
+// needsReconnect discards the current watch, and reports whether the Watcher can recover from err with a new
+// connection or session.
 func (w *Watcher) needsReconnect(err error) bool {
 	w.tail = nil
 	w.batch = nil
@@ -23,7 +24,7 @@ func (w *Watcher) needsReconnect(err error) bool {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
 	case ops.Transient(err), errors.Is(err, ops.ErrNoServer):
-		w.Close() // the session is not needed, and restored servers would never accept it
+		w.Close() // the session holds nothing, and servers restored from a backup would never accept it
 		return true
 	}
 	return false
@@ -36,7 +37,7 @@ func (w *Watcher) reportReachability(alone bool, line string) {
 	w.reportedUnreachable = alone
 }
 
-// resume sets the watch, reads all watched znodes and returns the differences from the mirror.
+// resume sets the watch, reads all watched znodes and returns the differences from the cache.
 func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	var err error
 	if w.conn, err = w.sessions.Conn(ctx); err != nil { // opens a session if there is none
@@ -66,7 +67,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	return events, nil
 }
 
-// openTail returns a Tail that outlasts ctx, which is that of one call of Next.
+// openTail opens a Tail that outlives ctx, since ctx covers only one call to Next.
 func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 	if w.closeTail != nil {
 		w.closeTail()
@@ -81,10 +82,12 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 	return tail, err
 }
 
-// dialCurrent opens a session with servers that have all that the watcher has seen, unless they have lost their data.
+// dialUpToDate opens a session on a server that has every transaction the Watcher has seen. If the servers
+// turn out to have lost data, it accepts their state instead.
 func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
-	// The first dial may wait for servers without end, and would take their refusal for an outage.
+	// The initial dial may wait for a server indefinitely, and would mistake a rejected zxid for an outage.
+	// So it starts without a zxid.
 	mayBeRefused := w.opened || seen == 0
 	for refused := 1; ; refused++ {
 		if mayBeRefused {
@@ -107,12 +110,12 @@ func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Co
 		case !mayBeRefused && conn.Seen() >= seen:
 			return conn, nil
 		case refused > 1 && synced && conn.Seen() < seen:
-			w.reportedUnreachable = true // so that this is said even if no outage was
+			w.reportedUnreachable = true // force the next message, even if no outage was reported
 			w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
 			w.reportedUpTo.Zxid, w.readUpTo = 1, 0
 			return conn, nil
 		}
-		_ = conn.Close() // it was only a test
+		_ = conn.Close() // this session was only a probe
 		mayBeRefused = mayBeRefused || !synced
 		if !await.Pause(ctx, retryPause) {
 			return nil, ctx.Err()
@@ -120,10 +123,10 @@ func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Co
 	}
 }
 
-// sessionChanged says that there is no server. The end of the outage is said when the watch is set again.
+// sessionChanged reports a server outage. resume reports the recovery once the watch is restored.
 func (w *Watcher) sessionChanged(c session.Change) {
 	if c.State == session.NoServer {
-		w.reportedUnreachable = false // the loop paces its reports
+		w.reportedUnreachable = false // force the message; session.Loop already limits the rate
 		w.reportReachability(true, c.String())
 	}
 }

@@ -28,9 +28,9 @@ func Diff(before, after []byte) []string {
 	return byLine(before, after)
 }
 
-// byLine compares in two steps, each of which is quick for any input. The first aligns the lines that
-// are unique in both values. The second finds a shortest difference between those, where lines repeat;
-// by itself it would give up after about a hundred changes.
+// diffLines computes a line diff in two steps, each of which is fast for any input. The first aligns lines
+// that are unique in both values. The second computes a minimal diff of each region in between, where lines
+// repeat. On its own, the second step would give up after about a hundred changes.
 func byLine(before, after []byte) []string {
 	var all, removed, added []string
 	flush := func() {
@@ -42,7 +42,7 @@ func byLine(before, after []byte) []string {
 	}
 	unified := diff.Diff("", withFinalNewline(before), "", withFinalNewline(after))
 	_, hunks, _ := strings.Cut(string(unified), "@@\n")
-	for line := range strings.SplitSeq(hunks, "\n") { // the last one is empty, and ends the last change
+	for line := range strings.SplitSeq(hunks, "\n") { // the final empty string flushes the last change
 		switch {
 		case strings.HasPrefix(line, "-"):
 			removed = append(removed, line[1:])

@@ -11,15 +11,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// difference collects the differences from the mirror, and updates the mirror.
+// reconciler updates the Watcher's cache from a set of reads, and collects an event for each difference.
 type difference struct {
 	*Watcher
 
 	notices    map[string]ops.Notice // notices from the servers, by path
 	gone       map[string]*node      // reported as deleted
-	pending    map[string]bool       // whether there are pending notices for a path or its parents: see isEarly
+	pending    map[string]bool       // memoized results of isPending
 	synthetic  bool
-	onlyDenied bool // the mirror is filled for the first time: see addInitialEvents
+	onlyDenied bool // emit only Denied events during the initial load; see addInitialEvents
 	events     []Event
 }
 
@@ -27,12 +27,12 @@ func (w *Watcher) newDifference() *difference {
 	return &difference{Watcher: w, gone: make(map[string]*node), pending: make(map[string]bool)}
 }
 
-// compareAll compares the znodes that were read with the mirror. It reports deleted znodes first, children before
-// parents, and then new and changed ones, oldest first. So a znode that was deleted and created again is
-// reported in a possible order.
+// compareAll compares reads with the cache. It reports deletions first, children before parents, and then
+// creations and changes, oldest first. This gives a valid event order even for a znode that was deleted and
+// recreated.
 //
-// It returns the znodes that must wait for the next notices, since their parent is about to be reported as
-// deleted or created.
+// It returns the reads that must be deferred to the next batch, because the creation or deletion of an
+// ancestor has to be reported first.
 func (d *difference) compareAll(reads []readResult) (early []readResult) {
 	reads = slices.DeleteFunc(reads, func(s readResult) bool {
 		wait := d.isEarly(s)
@@ -49,13 +49,14 @@ func (d *difference) compareAll(reads []readResult) (early []readResult) {
 	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.eventOrder(a), d.eventOrder(b)) })
 	for i, s := range reads {
 		d.compareOne(s)
-		reads[i] = readResult{} // the mirror has a copy, and a whole subtree should not be in memory twice
+		reads[i] = readResult{} // the cache has a copy; avoid holding the subtree in memory twice
 	}
 	return early
 }
 
-// isEarly reports whether a znode is new, and one of its parents was deleted or created after that one was
-// read. The notices of the parent are already there, because they came before the answer with the new znode.
+// mustDefer reports whether s is a new znode with an ancestor whose creation or deletion has not been
+// processed yet. Any such notice is already pending, because the ancestor's events arrive before the reply
+// that shows the new znode.
 func (d *difference) isEarly(s readResult) bool {
 	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
 		return false
@@ -76,11 +77,11 @@ func (d *difference) isPending(path string) bool {
 	return is
 }
 
-// notice returns the notice of a znode, without events after it was read.
+// notice returns a znode's event counts from the current batch, plus any events that have arrived since.
 func (d *difference) notice(path string) ops.Notice {
 	n := d.notices[path]
 	if d.synthetic {
-		return n // the gap covers the rest
+		return n // the Gap event accounts for missed changes
 	}
 	more := d.tail.Pending(path)
 	return ops.Notice{
@@ -97,14 +98,13 @@ func (d *difference) emit(e Event) {
 		return
 	}
 	e.Time, e.Synthetic = time.Now(), d.synthetic
-	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // see pollChanges
+	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // an empty notice comes from pollChanges
 		e.Synthetic, e.Coalesced = true, e.Kind != Denied
 	}
 	d.events = append(d.events, e)
 }
 
-// compareOne compares one znode that was read with the mirror. Deleted znodes have been removed from the mirror
-// before.
+// compareOne compares one read with the cache. Deleted znodes must already have been removed from the cache.
 func (d *difference) compareOne(s readResult) {
 	old := d.nodes[s.path]
 	switch {
@@ -130,7 +130,8 @@ func (d *difference) compareOne(s readResult) {
 	}
 }
 
-// isOutdated reports whether a znode was read just before it was deleted, which a later read of a parent has shown.
+// isOutdated reports whether s was read just before its znode was deleted, as shown by a later read of an
+// ancestor.
 func (d *difference) isOutdated(s readResult) bool {
 	old := d.gone[s.path]
 	return old != nil && old.isSameZnode(s.Stat) && d.nodes[ops.Parent(s.path)] == nil
@@ -146,7 +147,7 @@ func (d *difference) create(s readResult, again bool) {
 	d.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
 }
 
-// change reports changed data and changed names of children.
+// change emits events for changes to a znode's data and child list.
 func (d *difference) change(s readResult, old *node) {
 	was, before := old.stat, old.data
 	old.stat, old.denied = s.Stat, false
@@ -174,8 +175,8 @@ func (d *difference) change(s readResult, old *node) {
 	})
 }
 
-// remove removes a znode and everything below it from the mirror. again is the Stat of the znode that has
-// replaced it, if there is one.
+// remove deletes a znode and its descendants from the cache, and emits their events. If the znode was
+// recreated, recreated is the new Stat.
 func (d *difference) remove(path string, again ops.Stat) {
 	old := d.nodes[path]
 	if d.opts.Recursive {

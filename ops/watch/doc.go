@@ -1,30 +1,30 @@
-// Package watch follows znodes and reports their changes. It also reports where it may have missed some.
+// Package watch streams changes to znodes, and reports when changes may have been missed.
 //
 //	for e, err := range watch.Changes(ctx, cfg, watch.Options{Paths: []string{"/cfg"}, Recursive: true}) {
 //
-// [Changes] is all that most programs need, and [Wait] waits for a condition. Both use a Watcher.
+// Most programs need only [Changes], or [Wait] to wait for a condition. Both are built on [Watcher].
 //
-// A [Watcher] keeps a mirror of the watched znodes. When a server reports a change, it reads the znodes,
-// compares them with the mirror, and returns an [Event] for each difference. Guarantees:
+// A Watcher keeps a cache of the watched znodes. When a server reports a change, the Watcher reads the
+// affected znodes, compares them with the cache, and returns an [Event] for each difference. It guarantees
+// the following:
 //
-//   - The last state of a znode is never missed, and no change is reported twice. The versions
-//     of a znode never go backwards.
-//   - A change that is not reported lies in a gap, which an event of the kind [Gap] reports, or
-//     right before an event that is marked Coalesced. Differences that are found after a gap
-//     are marked Synthetic.
-//   - It continues after the loss of servers, connections and sessions.
-//   - If the caller is slow to call [Watcher.Next], changes of one znode are merged, and
-//     none is reported late. Memory is limited by the mirror and a fixed number of notices.
+//   - The final state of a znode is never missed, and no change is reported twice. A znode's versions never
+//     go backwards.
+//   - Any missed change is covered by a [Gap] event, or happened just before an event marked Coalesced.
+//     Differences found after a gap are marked Synthetic.
+//   - The Watcher recovers from the loss of servers, connections and sessions.
+//   - If the caller is slow to call [Watcher.Next], changes to a znode are merged rather than queued. Memory
+//     use is bounded by the cache plus a fixed number of notices (see [ops.Notice]).
 //
-// Servers since 3.6 support addWatch, and hold one watch for each path, however large the subtree is. Older
-// servers hold two one-time watches for each znode. With them, a znode that is created and deleted between two
-// reads is reported as a change of its parent's children, and repeated deletions and creations of one of
-// Options.Paths are reported as one.
+// On ZooKeeper 3.6 and later, a Watcher uses one persistent watch per path, however large the subtree is.
+// Older servers need two one-time watches per znode. On those servers, a znode that is created and deleted
+// between two reads is reported only as a change to its parent's children. Likewise, if a znode in
+// Options.Paths is deleted and recreated several times between reads, that is reported once.
 //
-// A znode that may not be read is reported as [Denied]. Since 3.8.4 and 3.9.2 the servers send no events for
-// such a znode, so the watcher reads everything again from time to time: two seconds after a change, then at
-// growing intervals of up to a minute, and less often if that were more than 20 KB a second. Changes that it
-// finds in this way are marked Synthetic and Coalesced.
+// An unreadable znode is reported as [Denied]. Since 3.8.4 and 3.9.2, servers send no events for such znodes,
+// so the Watcher also polls: two seconds after a change, then at growing intervals of up to a minute. It
+// polls less often if necessary to stay below 20 KB per second. Changes found by polling are marked Synthetic
+// and Coalesced.
 //
-// The package never writes. Of changes of ACLs it reports only that a znode may not be read any more.
+// The package never writes znodes. It reports an ACL change only if that makes a znode unreadable.
 package watch

@@ -12,11 +12,11 @@ type Kind string
 // The kinds of events.
 const (
 	Created  Kind = "created"
-	Changed  Kind = "changed" // its data
+	Changed  Kind = "changed" // the data changed
 	Deleted  Kind = "deleted"
-	Children Kind = "children" // the names of its children, if these are not watched themselves
-	Denied   Kind = "denied"   // it may not be read any more
-	Gap      Kind = "gap"      // changes may be missing
+	Children Kind = "children" // the child list changed; normally only for non-recursive watches
+	Denied   Kind = "denied"   // the znode became unreadable
+	Gap      Kind = "gap"      // changes may have been missed
 )
 
 // AllKinds returns the kinds of events.
@@ -27,18 +27,18 @@ type Event struct {
 	Time time.Time // when this client received it
 	Kind Kind
 	Path string
-	Zxid int64 // of the change; 0 if the servers do not send it
+	Zxid int64 // zxid of the change; 0 if the servers do not send it
 
-	// Stat is the present Stat of the znode, or the last known one if it was deleted.
+	// Stat is the current Stat of the znode, or the last known one if it was deleted.
 	Stat    ops.Stat
-	Data    []byte   // new and old value; only if Options.Values is set
+	Data    []byte   // the new value, and in Before the old one; only with Options.Values
 	Before  []byte   //
-	Added   []string // names of children, for Children
+	Added   []string // child names, for Children events
 	Removed []string
 
-	Synthetic bool // found by comparing with the mirror: after a gap, at the start, or where servers send no events
+	Synthetic bool // found by rereading rather than through a watch: at startup, after a gap, or by polling
 	Coalesced bool // changes of this znode between its previous event and this one may be missing
 
-	// After is the start of a Gap: changes after it, up to Zxid, may be missing.
+	// After is the start of a Gap. Changes between After and Zxid may have been missed.
 	After ops.Mark
 }

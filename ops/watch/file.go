@@ -50,7 +50,7 @@ func OpenFile(name string) (*File, *State, error) {
 	return f, &s, nil
 }
 
-// acquireLock takes the lock. That is a second file, because the first one is replaced by each Save.
+// acquireLock locks a separate lock file, because every Save replaces the state file.
 func (f *File) acquireLock() error {
 	for {
 		f.lock = flock.New(f.name+".lock", flock.SetPermissions(0o600))
@@ -66,7 +66,7 @@ func (f *File) acquireLock() error {
 		if err1 == nil && err2 == nil && os.SameFile(mine, there) {
 			return nil
 		}
-		_ = f.lock.Close() // the previous owner has just removed it
+		_ = f.lock.Close() // the previous owner just deleted the file that we locked; retry
 	}
 }
 
@@ -83,7 +83,7 @@ func (f *File) Save(s *State) error {
 func (f *File) Close() {
 	err := os.Remove(f.lock.Path())
 	_ = f.lock.Close()
-	if err != nil && runtime.GOOS == "windows" { // it removes no open file, and so neither the lock of the next owner
+	if err != nil && runtime.GOOS == "windows" { // Windows cannot delete an open file, so this retry cannot remove the next owner's lock
 		_ = os.Remove(f.lock.Path())
 	}
 }

@@ -11,15 +11,16 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// Limits are the conditions for the end of a watch. The zero value is no limit.
+// Limits determines when [Watcher.Follow] stops. The zero value means never.
 type Limits struct {
-	Count int           // after this number of events; gaps do not count
-	Until *Condition    // after the first event that fulfils it
-	For   time.Duration // after this time; it is an error if there is another limit
+	Count int           // stop after this many events, not counting gaps
+	Until *Condition    // stop after the first matching event
+	For   time.Duration // stop after this time, with ErrNotYet if Count or Until is set
 
-	// Only, if set, selects the events that are yielded and counted. Until sees all.
+	// Only, if set, restricts which events are yielded and counted. Until is still tested against all events.
 	Only *Kinds
-	// Wake makes Follow yield an empty batch, so that its caller can do other work in the Watcher's goroutine.
+	// A value sent on Wake makes Follow yield an empty batch, so that the caller can do other work on the
+	// Watcher's goroutine.
 	Wake <-chan struct{}
 }
 
@@ -59,7 +60,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 				return
 			}
 			n, enough := limits.cut(events, &counted)
-			if n < len(events) { // an empty rest would keep the whole batch in memory
+			if n < len(events) { // an empty subslice would keep the whole batch in memory
 				w.first = events[n:]
 			}
 			wanted := slices.DeleteFunc(events[:n:n], func(e Event) bool { return !limits.wants(e) })
@@ -75,7 +76,7 @@ func (l Limits) NeedsChildren() bool {
 	return (l.Only != nil && slices.Contains(*l.Only, Children)) || (l.Until != nil && (l.Until.field == "children" || l.Until.names(Children)))
 }
 
-// nextOrWake is Next, but returns no events when wake has a value.
+// nextOrWake is like Next, but returns early with no events when it receives from wake.
 func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event, error) {
 	if wake == nil {
 		return w.Next(ctx)

@@ -10,24 +10,24 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Since 3.8.4 and 3.9.2, servers send no events for znodes that the session may not read, and no server sends
-// one for a change of an ACL. So the watcher reads all watched znodes again from time to time: soon after a
-// change, and less and less often while nothing changes.
+// Since 3.8.4 and 3.9.2, servers send no events for znodes that the session may not read, and ACL changes
+// never trigger events. The Watcher therefore polls all watched znodes: soon after a change, and with
+// exponential backoff while nothing changes.
 const (
 	firstLook = 2 * time.Second
 	lastLook  = time.Minute
 	lookRate  = 20 << 10 // maximum average rate of these reads, in bytes per second
-	statBytes = 200      // of a reply, without the value
+	statBytes = 200      // estimated reply size without the value
 )
 
-// pollSchedule determines the time of the next look.
+// pollSchedule determines when to poll next.
 type pollSchedule struct {
 	next      time.Time
-	notBefore time.Time     // no look before this time, because of lookRate
-	pause     time.Duration // between two looks without changes
+	notBefore time.Time     // earliest time that maxPollRate allows
+	pause     time.Duration // current interval between polls
 }
 
-// recordPoll records a look at nodes.
+// recordPoll schedules the next poll after nodes have been read.
 func (s *pollSchedule) recordPoll(nodes map[string]*node) {
 	bytes := 0
 	for _, n := range nodes {
@@ -39,7 +39,7 @@ func (s *pollSchedule) recordPoll(nodes map[string]*node) {
 	s.next = later(now.Add(s.pause), s.notBefore)
 }
 
-// recordChange records a change: more may follow, some of them without an event.
+// recordChange brings the next poll forward, because more changes may follow, some without an event.
 func (s *pollSchedule) recordChange() {
 	s.pause = 0
 	if soon := later(time.Now().Add(firstLook), s.notBefore); soon.Before(s.next) {
@@ -54,8 +54,8 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// awaitNotices waits for notices. If none come before the next look, it looks, and returns an empty notice for each
-// znode that has changed without an event.
+// awaitNotices waits for notices. If the next poll is due first, it polls and returns an empty notice for
+// each znode that changed without an event.
 func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, error) {
 	if w.tail.Stays() { // servers without addWatch send all events
 		timed, cancel := context.WithDeadline(ctx, w.looks.next)

@@ -14,11 +14,11 @@ import (
 
 // node is the last known state of a znode.
 type node struct {
-	read   bool // at least once; otherwise it was denied from the start
+	read   bool // has been read successfully at least once
 	stat   ops.Stat
 	data   []byte
-	names  map[string]bool // of the children in the mirror
-	listed map[string]bool // names of its children, if new znodes are found by lists
+	names  map[string]bool // names of the cached children
+	listed map[string]bool // child names as last listed by the server; see usesChildLists
 	denied bool            // the last read was denied
 }
 
@@ -57,7 +57,7 @@ func (w *Watcher) All() iter.Seq[Znode] {
 	}
 }
 
-// Denied yields the sorted paths that could not be read last time. For these, Get may return outdated data.
+// Denied yields the sorted paths whose last read was denied. Get returns false for them.
 func (w *Watcher) Denied() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
@@ -68,7 +68,7 @@ func (w *Watcher) Denied() iter.Seq[string] {
 	}
 }
 
-// IsDenied reports whether path is one of Denied.
+// IsDenied reports whether the last read of path was denied.
 func (w *Watcher) IsDenied(path string) bool {
 	n := w.nodes[path]
 	return n != nil && n.denied
@@ -83,8 +83,8 @@ type readResult struct {
 // pathsPerRead limits the memory that a read needs besides its results.
 const pathsPerRead = 16000
 
-// read reads znodes, and with whole everything below them. If new znodes are found only by lists, it also
-// reads the znodes with new names.
+// read reads the znodes at paths. For a recursive watch, whole makes it read all descendants too. Without
+// whole, it descends only into new znodes that it finds in child lists.
 func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
 	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
 	var all []readResult
@@ -98,7 +98,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 			}
 			for i, f := range found {
 				if old := w.nodes[some[i]]; old != nil && old.isSameZnode(f.Stat) && old.stat.Mzxid == f.Stat.Mzxid {
-					f.Data = old.data // frees the reply: after a lost connection the whole subtree is read again
+					f.Data = old.data // let the reply be freed; a reconnect rereads the whole subtree
 				}
 				all = append(all, readResult{some[i], f})
 			}
@@ -112,7 +112,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 			anew := whole || old == nil || !old.isSameZnode(f.Stat)
 			names := f.Children
 			if whole && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
-				// The list may not be read. Known children may still exist and be readable.
+				// The child list is unreadable, but known children may still exist and be readable.
 				names = slices.Collect(maps.Keys(old.names))
 			}
 			for _, name := range names {
@@ -149,7 +149,8 @@ func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	return d.events, nil
 }
 
-// compare updates the mirror and returns the differences, after the gap in which they have happened.
+// compare updates the cache after a full reread. It returns the differences, preceded by a Gap event if
+// changes may have been missed.
 func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	d := w.newDifference()
 	d.synthetic, d.onlyDenied = true, !w.known
@@ -172,8 +173,8 @@ func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
 	return d.events
 }
 
-// addInitialEvents makes the events of Options.Initial. They take nearly as much memory as the mirror, so they
-// are made when they are asked for, and not beside the replies that have filled it.
+// addInitialEvents builds the events for Options.Initial. They need nearly as much memory as the cache, so
+// they are built lazily, once the replies from the initial load can be freed.
 func (w *Watcher) addInitialEvents() {
 	if w.existing == nil {
 		return
@@ -186,7 +187,8 @@ func (w *Watcher) addInitialEvents() {
 	w.first, w.existing = concat(w.first, w.selected(events)), nil
 }
 
-// eventOrder returns the order of a new or changed znode: a parent is always older than its children.
+// eventOrder returns the zxid by which to sort the event for a new or changed znode. New parents sort before
+// their children.
 func (w *Watcher) eventOrder(s readResult) int64 {
 	if old := w.nodes[s.path]; old != nil && old.stat.Czxid == s.Stat.Czxid {
 		return s.Stat.Mzxid
@@ -194,16 +196,16 @@ func (w *Watcher) eventOrder(s readResult) int64 {
 	return s.Stat.Czxid
 }
 
-// isSameZnode reports whether a Stat belongs to the same znode, and not to one that was created later. Servers that
-// start without data count transactions from the beginning.
+// isSameZnode reports whether s belongs to this znode rather than to a recreated one. It compares Ctime too,
+// because servers that have lost their data reuse zxids.
 func (n *node) isSameZnode(s ops.Stat) bool {
 	return n.read && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
 }
 
-// usesChildLists reports whether new znodes are found only by the names of children.
+// usesChildLists reports whether new znodes can be discovered only by listing children.
 func (w *Watcher) usesChildLists() bool { return !w.opts.Recursive || !w.tail.Stays() }
 
-// add adds a znode to the mirror.
+// add adds a znode to the cache.
 func (w *Watcher) add(path string, n *node) {
 	w.nodes[path] = n
 	if up := w.nodes[ops.Parent(path)]; up != nil && path != "/" && w.opts.Recursive {

@@ -12,23 +12,24 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// selection chooses the znodes of a watch. Servers know no patterns, so a watch with patterns is a recursive one
-// of the znodes above them, which reads only what can lead to a match.
+// selection decides which znodes a Watcher tracks and reports. Servers cannot watch globs, so a pattern
+// becomes a recursive watch on its literal prefix. Only znodes that could lead to a match are read.
 type selection struct {
 	targets   []target // nil without patterns
-	names     []string // of the targets, for State
-	recursive bool     // as the caller has asked
+	names     []string // source text of the targets, for State
+	recursive bool     // the caller's original Options.Recursive
 	ignored   []*pattern.Path
 	noKeepers bool
 }
 
 // target is a path or a pattern.
 type target struct {
-	top   string         // the part without special characters
-	parts []pattern.Name // below top
+	top   string         // literal prefix
+	parts []pattern.Name // pattern components after top
 }
 
-// newSelection also changes opts to what the servers must watch.
+// newSelection builds the selection for opts, and rewrites opts to describe the watches to set on the
+// servers.
 func newSelection(opts *Options) (selection, error) {
 	s := selection{recursive: opts.Recursive}
 	s.noKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(slices.Concat(opts.Paths, opts.Patterns)...)
@@ -68,20 +69,21 @@ func newSelection(opts *Options) (selection, error) {
 	for _, t := range s.targets {
 		opts.Paths = append(opts.Paths, t.top)
 	}
-	for _, text := range opts.Patterns { // "[::1]:8080" may be a name; it lies below the top of its pattern
+	for _, text := range opts.Patterns { // a pattern may also be a literal path, as with "[::1]:8080"; the watch on its prefix covers that
 		s.targets = append(s.targets, target{top: text})
 	}
 	return s, nil
 }
 
-// relation is where a path lies with regard to a target. Several can hold.
+// relation describes whether a path is an ancestor of a possible match, a match, or a match's child or
+// descendant. Several fields may be true.
 type relation struct{ above, matches, child, below bool }
 
 func (t target) relation(path string) (r relation) {
 	if !zpath.Within(path, t.top) {
 		return relation{above: zpath.Within(t.top, path)}
 	}
-	// at[i] says that the names so far can match the first i parts.
+	// at[i] is true if the components so far can match the first i parts of the pattern.
 	at := make([]bool, len(t.parts)+1)
 	at[0] = true
 	for name := range strings.FieldsFuncSeq(path[len(t.top):], func(c rune) bool { return c == '/' }) {
@@ -93,7 +95,7 @@ func (t target) relation(path string) (r relation) {
 			case !at[i]:
 			case part.AnyLevels():
 				next[i], next[i+1] = true, true
-				at[i+1] = at[i+1] || i+1 < len(t.parts) // it may stand for no level, except at the end
+				at[i+1] = at[i+1] || i+1 < len(t.parts) // "**" may match zero levels, except at the end
 			case part.Match(name):
 				next[i+1] = true
 			}
@@ -108,7 +110,7 @@ func (s *selection) hasTarget(path string, fits func(relation) bool) bool {
 	return s.targets == nil || slices.ContainsFunc(s.targets, func(t target) bool { return fits(t.relation(path)) })
 }
 
-// tracks reports whether the watcher must know a znode.
+// tracks reports whether the Watcher must cache the znode at path.
 func (s *selection) tracks(path string) bool {
 	return s.hasTarget(path, func(r relation) bool { return r.above || r.matches || r.child || (r.below && s.recursive) })
 }
@@ -117,14 +119,15 @@ func (s *selection) ignores(path string) bool {
 	return (s.noKeepers && recipelayout.IsKeeper(path)) || slices.ContainsFunc(s.ignored, func(p *pattern.Path) bool { return p.Covers(path) })
 }
 
-// reports reports whether the caller has asked for an event. A znode that may not be read may hide matches.
+// includes reports whether the caller wants event e. Denied events for ancestors are included, because an
+// unreadable znode may hide matches.
 func (s *selection) reports(e Event) bool {
 	return e.Kind == Gap || (!s.ignores(e.Path) && s.hasTarget(e.Path, func(r relation) bool {
 		return r.matches || (r.below && s.recursive) || (r.above && e.Kind == Denied)
 	}))
 }
 
-// reports reports whether a watch with these options has events for a path.
+// includes reports whether a watch with these options can produce events for path.
 func (o Options) reports(path string) bool {
 	s, _ := newSelection(&o) // Open refuses a malformed pattern
 	if s.targets == nil {
@@ -158,7 +161,8 @@ func (w *Watcher) selected(events []Event) []Event {
 	return kept
 }
 
-// countsHiddenKeeper reports whether a Stat that the servers have sent for path counts a keeper that is to be hidden.
+// countsHiddenPlaceholder reports whether stat.NumChildren includes a placeholder znode that should be
+// hidden.
 func (w *Watcher) countsHiddenKeeper(path string, stat ops.Stat) bool {
 	n := w.nodes[path]
 	switch {
@@ -170,7 +174,7 @@ func (w *Watcher) countsHiddenKeeper(path string, stat ops.Stat) bool {
 	return n.listed[recipelayout.Keeper]
 }
 
-// childrenEvents returns the events that a watch of the parents would have for created and deleted znodes.
+// childrenEvents derives the parents' Children events from Created and Deleted events.
 func (w *Watcher) childrenEvents(events []Event) (all []Event) {
 	created := make(map[string]bool)
 	parents := make(map[string]Event)

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// settling holds events until there is quiet.
+// debouncer buffers events until there has been no change for Options.Settle.
 type settling struct {
 	events  []Event
-	merged  int // their number after the last merge
+	merged  int // len(events) after the last merge
 	began   time.Time
 	quietAt time.Time
 }
 
-// hold adds events. Those of unwanted kinds do not put off the report.
+// hold buffers events. Events that Limits.Only filters out do not restart the quiet period.
 func (w *Watcher) hold(events []Event) {
 	s := &w.settling
 	if len(s.events) == 0 {
@@ -38,10 +38,11 @@ func (w *Watcher) releaseHeld() []Event {
 	return Merge(held)
 }
 
-// awaitQuiet reports whether the held events are due. It returns false as soon as more can be read.
+// awaitQuiet waits for the quiet period to pass and then returns true. It returns false as soon as there are
+// more changes to read.
 func (w *Watcher) awaitQuiet(ctx context.Context) bool {
 	if w.tail == nil || time.Now().After(w.settling.quietAt) {
-		return true // the search for a server may take any time
+		return true // do not hold events during a reconnect, which may take arbitrarily long
 	}
 	if w.batch != nil {
 		return false
@@ -51,15 +52,15 @@ func (w *Watcher) awaitQuiet(ctx context.Context) bool {
 	return w.tail.Wait(timed) != nil && ctx.Err() == nil
 }
 
-// Merge returns events without those that a later one outdates, so that few remain of each znode. The order stays,
-// and what replaces others is marked Coalesced. It overwrites events, and returns a part of it.
+// Merge drops events that a later event for the same znode supersedes. It preserves the order and marks the
+// superseding events as Coalesced. It works in place and returns a subslice of events.
 func Merge(events []Event) []Event {
 	type key struct {
 		path string
 		kind Kind
 	}
 	newest := make(map[key]int, len(events)) // index in events
-	kept := len(events)                      // those from here on stay
+	kept := len(events)                      // events[kept:] is the result so far
 	for _, e := range slices.Backward(events) {
 		at, outdated := newest[key{e.Path, Deleted}]
 		if !outdated {
@@ -80,7 +81,7 @@ func Merge(events []Event) []Event {
 	return slices.Delete(events, 0, kept)
 }
 
-// union returns the sorted names in newer, and those in older that are not undone.
+// union returns the sorted names that are in newer, or in older but not in undone.
 func union(older, undone, newer []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(without(set(older), set(undone)), newer))))
 }

@@ -12,11 +12,10 @@ import (
 // ErrState means that a State does not match the Options.
 var ErrState = errors.New("the state is that of another watch")
 
-// State is the state of a Watcher after its last events, from which another one can continue. It can be
-// encoded as JSON.
+// State is a checkpoint from which a new Watcher can resume; see Options.State. It can be encoded as JSON.
 type State struct {
 	Paths     []string  `json:"paths"`
-	Patterns  []string  `json:"patterns,omitempty"` // what the watch selects below Paths
+	Patterns  []string  `json:"patterns,omitempty"` // the original paths and patterns, if the watch uses patterns
 	Recursive bool      `json:"recursive"`
 	Values    bool      `json:"values"`
 	Zxid      int64     `json:"zxid"`
@@ -24,19 +23,19 @@ type State struct {
 	Znodes    []Memory  `json:"znodes"`
 	Rest      []Event   `json:"rest,omitempty"` // events that Next has not returned yet
 
-	// Source is for the caller to say where the znodes come from, such as the servers and the chroot.
+	// Source lets the caller record where the znodes come from, such as a connection string.
 	Source string `json:"source,omitempty"`
 }
 
-// Memory is a znode in a State.
+// Memory is the saved state of one znode in a [State].
 type Memory struct {
 	Path  string   `json:"path"`
 	Stat  ops.Stat `json:"stat"`
 	Data  []byte   `json:"data,omitempty"`
-	Names []string `json:"names,omitempty"` // of its children, if they are not watched themselves
+	Names []string `json:"names,omitempty"` // child names, for a non-recursive watch
 }
 
-// State returns the present state. It includes all events that Next has returned.
+// State returns the current state. It includes all events that Next has returned.
 func (w *Watcher) State() *State {
 	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}

@@ -14,17 +14,18 @@ import (
 // ErrNotYet means that a wait has ended before its conditions were fulfilled.
 var ErrNotYet = errors.New("condition not met")
 
-// WaitOptions are the conditions of a wait. Every path must fulfil all of them at the same time. Keepers count
-// only if they are named: see [ops.ScanOptions].
+// WaitOptions describes the conditions for [Wait]. Every path must satisfy all of them at the same time.
+// Placeholder znodes (see [ops.ScanOptions]) are ignored unless they are named explicitly.
 type WaitOptions struct {
 	Paths []string
-	// Patterns must each match a znode, and all matches must fulfil the conditions. With Gone, none may match.
-	// While a znode has a pattern as its path, it is the only match.
+	// Patterns must each match at least one znode, and every match must satisfy the conditions. With Gone,
+	// there must be no match. While a znode exists whose path equals a pattern literally, it is the only
+	// match.
 	Patterns []string
 	Gone     bool // the znode must not exist; otherwise it must exist
 	All      []Condition
-	// Stable is the time for which the conditions must be fulfilled without interruption. A gap, in which they
-	// may not have been, is an interruption.
+	// Stable is how long the conditions must hold continuously. A [Gap] restarts the period, because they may
+	// not have held during the gap.
 	Stable time.Duration
 	Once   bool // check once, without waiting
 
@@ -34,8 +35,8 @@ type WaitOptions struct {
 	Tell func(line string)
 }
 
-// Wait returns when the conditions in opts are fulfilled. If ctx ends, it fails with [ErrNotYet] and names the
-// missing ones, or with [ops.ErrNoServer] if no server was ever reached.
+// Wait blocks until the conditions in opts hold. If the deadline of ctx passes first, it returns an
+// [ErrNotYet] that describes an unmet condition, or [ops.ErrNoServer] if no server was ever reached.
 func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	values := slices.ContainsFunc(opts.All, Condition.Valued)
 	w, err := Open(ctx, dial, Options{Paths: opts.Paths, Patterns: opts.Patterns, Values: values, HideKeepers: true, OnMessage: callback.Or(opts.OnMessage, opts.Tell)})
@@ -47,7 +48,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	if err != nil {
 		return err
 	}
-	var since time.Time // start of the time in which the conditions are fulfilled; otherwise zero
+	var since time.Time // when the conditions became true; zero while they are false
 	judge := func(broken bool) string {
 		missing := opts.unmetConditions(now)
 		switch {
@@ -80,7 +81,7 @@ func Wait(ctx context.Context, dial Dial, opts WaitOptions) error {
 	}
 }
 
-// next waits for events or, if the conditions are fulfilled since then, until Stable has passed.
+// next waits for events. If since is not zero, it returns no later than Stable after since.
 func (o WaitOptions) next(ctx context.Context, w *Watcher, since time.Time) ([]Event, error) {
 	if since.IsZero() {
 		return w.Next(ctx)
@@ -94,9 +95,9 @@ func (o WaitOptions) next(ctx context.Context, w *Watcher, since time.Time) ([]E
 	return events, err
 }
 
-// waitState is what a wait knows of its znodes.
+// waitState is the last known state of the znodes that Wait observes.
 type waitState struct {
-	paths    map[string]*Znode // nil for one that does not exist
+	paths    map[string]*Znode // nil if the znode does not exist
 	patterns []*patternState
 }
 
@@ -142,7 +143,7 @@ func (o WaitOptions) applyEvent(now *waitState, e Event) error {
 	return nil
 }
 
-// unmetConditions describes the conditions that are not fulfilled; "" for none.
+// unmetConditions describes the first unmet condition, or returns "" if all hold.
 func (o WaitOptions) unmetConditions(now *waitState) string {
 	for _, p := range now.patterns {
 		if missing := p.unmet(o.Gone); missing != "" {

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// patternState is how the znodes that match a pattern of a wait stand.
+// patternState tracks the znodes that match one pattern in WaitOptions.
 type patternState struct {
 	text      string
 	selection selection
 	matches   map[string]bool
-	failing   map[string]Condition // the first condition that a match does not fulfil
+	failing   map[string]Condition // first unmet condition, by path
 }
 
 func newPatternState(text string) *patternState {
@@ -31,10 +31,11 @@ func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 	}
 }
 
-// isName reports whether a znode has the pattern as its path. Then the other matches do not count.
+// hasLiteralMatch reports whether a znode's path equals the pattern literally. Other matches are then
+// ignored.
 func (p *patternState) isName() bool { return p.matches[p.text] }
 
-// unmet describes one reason why the wait goes on; "" if there is none.
+// unmet describes one unmet condition, or returns "" if all hold.
 func (p *patternState) unmet(gone bool) string {
 	if c, fails := p.failing[p.text]; fails {
 		return fmt.Sprintf("%s does not have %s", p.text, c)

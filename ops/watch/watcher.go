@@ -12,58 +12,62 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Dial opens a session for a Watcher, which closes it. It must use only servers that have applied the
-// transaction seen: see [ops.Config].
+// Dial opens a session for a Watcher, which takes ownership of it. Dial must pass seen as [ops.Config.Seen],
+// so that only servers that have applied this zxid are used.
 type Dial func(ctx context.Context, seen int64) (*ops.Conn, error)
 
 // Options configure a Watcher.
 type Options struct {
-	Paths     []string // they may not exist yet
-	Recursive bool     // the whole subtrees; otherwise the znodes with the names of their children
-	Values    bool     // the mirror and the events include values
+	Paths     []string // znodes to watch; they need not exist yet
+	Recursive bool     // watch whole subtrees, instead of only the znodes and their child lists
+	Values    bool     // include values in the cache and in events
 	Initial   bool     // existing znodes are reported as created
-	State     *State   // of an earlier Watcher: the first events are the changes since then
+	State     *State   // resume from this checkpoint; the first events are the changes since then
 	// Pause is the time for which changes are collected before they are reported.
 	Pause time.Duration
-	// Settle collects changes until there has been none for this time. Pause, if set, is then the longest wait.
+	// Settle debounces events: they are held until there has been no change for this long. Pause, if set, is
+	// then the maximum delay.
 	Settle time.Duration
 
-	// Patterns are watched like Paths, with all znodes that match them now or later. See [ops.Conn.Glob].
+	// Patterns are globs. Every znode that matches now or later is watched like those in Paths. See
+	// [ops.Conn.Glob].
 	Patterns []string
-	// Ignore has patterns for subtrees whose events are left out.
+	// Ignore lists globs for subtrees whose events are dropped.
 	Ignore []string
-	// Children adds events of that kind to a recursive watch.
+	// Children enables [Children] events for a recursive watch.
 	Children bool
-	// HideKeepers is as in [ops.ScanOptions]. It has no effect if a path or pattern names the keepers.
+	// HideKeepers hides placeholder znodes, as in [ops.ScanOptions], unless a path or pattern names them
+	// explicitly.
 	HideKeepers bool
 
-	// OnMessage, if set, gets a line for the user when no server is reachable, and when one is again. The goroutine
-	// that calls Next calls it.
+	// OnMessage, if set, receives a message for the user when the servers become unreachable and when they
+	// recover. It runs on the goroutine that calls Next.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
 }
 
-// Watcher follows znodes. Only one goroutine may use it. It works only during calls of Next.
+// Watcher tracks changes to znodes. It makes progress only during calls to Next, and is not safe for
+// concurrent use.
 type Watcher struct {
 	dial                Dial
 	opts                Options
 	sessions            session.Loop[*ops.Conn]
-	conn                *ops.Conn // the current one of sessions
+	conn                *ops.Conn // the current session
 	tail                *ops.Tail // nil if the watch must be set again
 	nodes               map[string]*node
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
-	readUpTo            int64        // nodes may show changes up to this zxid, which can be later
-	known               bool         // nodes is the state at reportedUpTo
-	batch               []ops.Notice // taken, but not processed yet
-	next                ops.Mark     // the new value of reportedUpTo after they are processed
-	deferred            []ops.Notice // those that must wait for later ones
-	first               []Event      // for the first call of Next
+	readUpTo            int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
+	known               bool         // nodes has been loaded and reflects reportedUpTo
+	batch               []ops.Notice // taken from tail but not yet processed
+	next                ops.Mark     // becomes reportedUpTo once batch is processed
+	deferred            []ops.Notice // postponed to the next batch; see compareAll
+	first               []Event      // returned by the next call to Next
 	existing            []string     // the znodes that Options.Initial has yet to report, oldest first
 	opened              bool         // Open has returned
 	selection           selection
 	settling            settling
-	limits              Limits // of Follow
+	limits              Limits // set by Follow
 	looks               pollSchedule
 	reportedUnreachable bool // the user was told that no server is reachable
 
@@ -101,7 +105,8 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	}
 }
 
-// concat appends newer to older. It copies nothing if older is empty: there may be an event for each znode.
+// concat appends newer to older. It avoids the copy if older is empty, since newer may hold an event for
+// every znode.
 func concat(older, newer []Event) []Event {
 	if len(older) == 0 {
 		return newer
@@ -120,7 +125,7 @@ func outermost(paths []string) []string {
 	return tops
 }
 
-// Close ends the session.
+// Close closes the Watcher's session.
 func (w *Watcher) Close() {
 	w.sessions.Close()
 	w.conn, w.tail = nil, nil
@@ -154,7 +159,7 @@ func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 	}
 }
 
-// step performs one step of the work.
+// step restores the watch if it was lost, and otherwise processes one batch of notices.
 func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 	if w.tail == nil {
 		return w.resume(ctx)
@@ -181,7 +186,7 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 	return events, nil
 }
 
-// merged returns notices, merged with older ones.
+// mergeNotices adds older to notices, summing the counts for equal paths.
 func merged(older, notices []ops.Notice) []ops.Notice {
 	if len(older) == 0 {
 		return notices

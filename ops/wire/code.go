@@ -56,7 +56,7 @@ var codeTexts = map[Code]string{
 	CodeQuotaExceeded: "quota exceeded", CodeThrottled: "the server throttled the operation",
 }
 
-// Error returns the code in words and, for a code without words, its number.
+// Error returns a description of the code, or its number if the code is unknown.
 func (c Code) Error() string {
 	if s, ok := codeTexts[c]; ok {
 		return s

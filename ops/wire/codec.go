@@ -7,23 +7,22 @@ import (
 	"math"
 )
 
-// The ways in which bytes fail to be a record.
+// Decoding errors.
 var (
-	// ErrShort means that a record continues where its frame has ended.
+	// ErrShort means that the frame ends in the middle of a record.
 	ErrShort = errors.New("record is cut short")
 	// ErrLength means a negative length, or one that the frame cannot hold.
 	ErrLength = errors.New("record holds an impossible length")
 )
 
-// Decoder reads fields from the bytes of one frame. After the first error all
-// further reads return zero values; Err tells that error.
+// Decoder reads fields from one frame. After the first error, all reads return zero values and Err returns
+// that error.
 type Decoder struct {
 	b   []byte
 	err error
 }
 
-// NewDecoder returns a Decoder over b. What it returns by [Decoder.Bytes]
-// aliases b.
+// NewDecoder returns a Decoder that reads b. Slices returned by [Decoder.Bytes] alias b.
 func NewDecoder(b []byte) Decoder { return Decoder{b: b} }
 
 // Err returns the first error met, or nil.
@@ -74,8 +73,8 @@ func (d *Decoder) Int64() int64 {
 	return 0
 }
 
-// Bytes reads a buffer. Null is nil, empty is not nil. The result aliases the
-// frame.
+// Bytes reads a buffer. It returns nil for null and a non-nil slice for an empty buffer. The result aliases
+// the frame.
 func (d *Decoder) Bytes() []byte {
 	n := d.Int32()
 	switch {
@@ -93,9 +92,8 @@ func (d *Decoder) Bytes() []byte {
 // String reads a string. Null becomes "".
 func (d *Decoder) String() string { return string(d.Bytes()) }
 
-// Count reads the length of a vector whose elements take at least so many bytes
-// each, so that a lie about it cannot make the caller allocate more than the
-// frame justifies. Null becomes 0.
+// Count reads the length of a vector, given the minimum encoded size of an element. It rejects a length that
+// cannot fit in the frame, so that corrupt input cannot cause a huge allocation. It returns 0 for null.
 func (d *Decoder) Count(least int) int {
 	n := d.Int32()
 	switch {
@@ -121,7 +119,8 @@ func (d *Decoder) Strings() []string {
 	return s
 }
 
-// names is Strings for long lists that are not kept for long: a name that is kept keeps the memory of all.
+// sharedStrings is like Strings, but all strings share one allocation. It suits long, short-lived lists,
+// because retaining one string retains them all.
 func (d *Decoder) names() []string {
 	n := d.Count(4)
 	list := *d
@@ -177,7 +176,7 @@ func AppendStrings(b []byte, v []string) []byte {
 // A Record encodes itself.
 type Record interface{ Append([]byte) []byte }
 
-// Frame returns records after their common length, ready to be written.
+// Frame encodes records as one length-prefixed frame.
 func Frame(records ...Record) []byte {
 	b := make([]byte, 4, 64)
 	for _, r := range records {
@@ -186,8 +185,7 @@ func Frame(records ...Record) []byte {
 	return PutLength(b, 0)
 }
 
-// PutLength writes the length of the frame that begins at b[start:], four
-// bytes of room first, and returns b.
+// PutLength fills in the four-byte length prefix of the frame at b[start:], and returns b.
 func PutLength(b []byte, start int) []byte {
 	n := len(b) - start - 4
 	if n < 0 || n > math.MaxInt32 {

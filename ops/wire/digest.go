@@ -12,8 +12,8 @@ type Digest map[string]string
 
 var errDigest = errors.New("malformed DIGEST-MD5 message")
 
-// ParseDigest splits name=value and name="value", with commas between them. A backslash in quotes
-// takes the next character as it is. No name may come twice.
+// ParseDigest parses comma-separated name=value and name="value" pairs. Inside quotes, a backslash escapes
+// the next character. Duplicate names are an error.
 func ParseDigest(s string) (Digest, error) {
 	f := make(Digest)
 	for s = strings.TrimLeft(s, " \t,"); s != ""; s = strings.TrimLeft(s, " \t,") {
@@ -59,7 +59,7 @@ func (f Digest) Proof(verb, password string) string {
 	return text(sum(text(sum(a1)) + ":" + f["nonce"] + ":" + f["nc"] + ":" + f["cnonce"] + ":auth:" + text(sum(a2))))
 }
 
-// latin1 encodes a text in ISO 8859-1 if that has all of its characters, as RFC 2831 demands.
+// latin1 converts s to ISO 8859-1 if all its characters can be represented, as RFC 2831 requires.
 func latin1(s string) string {
 	b := make([]byte, 0, len(s))
 	for _, r := range s {

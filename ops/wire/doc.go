@@ -1,23 +1,17 @@
-// Package wire is the ZooKeeper client protocol: its frames, the records in
-// them, and the numbers that stand for operations, errors and events.
+// Package wire encodes and decodes the ZooKeeper client protocol: frames, records, opcodes, error codes and
+// event types. This package is an implementation detail of zooctl and is not meant for other programs.
 //
-// The same package serves both ends. The embedded server decodes requests and
-// encodes replies, the client does the reverse, and tests compare the two with
-// frames captured from Apache ZooKeeper.
+// Both the client and the embedded server use it, and tests compare it with frames captured from Apache
+// ZooKeeper. It guarantees the following:
 //
-// The package promises:
+//   - Decoding never panics, and its allocations are bounded by the input size. Every length is checked
+//     against the rest of the frame before it is used.
+//   - A [Decoder] keeps its first error, so callers can decode a whole record and check once at the end.
+//   - Encoding appends to the caller's slice and allocates nothing else.
 //
-//   - Decoding never panics and never allocates more than the bytes it was
-//     given can justify: a length is checked against what is left of the frame
-//     before anything is made of it.
-//   - A [Decoder] keeps its first error, so that a record decodes in straight
-//     lines and is checked once, at the end.
-//   - Encoding appends to a slice of the caller's and allocates nothing else.
+// The only I/O is in [ReadFrame]. The package does not deal with sessions, trees or retries.
 //
-// It never touches a socket except to read one frame ([ReadFrame]), and it
-// knows nothing of sessions, trees or retries.
-//
-// Records are Apache ZooKeeper's "jute" serialisation: big-endian integers, a
-// byte for a bool, and a 32-bit length before a string, a buffer or a vector. A
-// length of -1 stands for null, which buffers keep apart from empty.
+// Records use Apache ZooKeeper's "jute" serialization: big-endian integers, one byte for a bool, and a 32-bit
+// length before each string, buffer or vector. A length of -1 means null. For buffers, null is distinct from
+// empty.
 package wire

@@ -6,31 +6,28 @@ import (
 	"io"
 )
 
-// DefaultMaxFrame is Apache ZooKeeper's default jute.maxbuffer, in bytes: what
-// is after the length of a frame may not be longer.
+// DefaultMaxFrame is Apache ZooKeeper's default jute.maxbuffer: the maximum frame size in bytes, excluding
+// the length prefix.
 const DefaultMaxFrame = 0xfffff
 
-// FrameTooLongError says that a peer announced a frame over the limit.
+// FrameTooLongError means that a frame's length prefix is negative or exceeds the limit.
 type FrameTooLongError struct {
-	Length int64 // announced, in bytes; negative when read as the signed number it is
-	Max    int   // allowed, in bytes
+	Length int64 // value of the signed length prefix
+	Max    int   // the limit, in bytes
 }
 
 func (e *FrameTooLongError) Error() string {
 	return fmt.Sprintf("frame of %d bytes announced, at most %d allowed", e.Length, e.Max)
 }
 
-// firstRead bounds what one frame may make ReadFrame allocate before any of
-// its bytes have come.
+// initialReadSize limits how much ReadFrame allocates before any of a frame's body has arrived.
 const firstRead = 64 << 10
 
-// ReadFrame reads one frame of at most limit bytes from r and returns what is
-// after its length. It reuses buf where that is large enough. A frame that is
-// announced but does not come costs at most 64 KiB, whatever its length. At the
-// end of r between two frames it returns [io.EOF], within one
-// [io.ErrUnexpectedEOF].
+// ReadFrame reads one frame of at most limit bytes from r, and returns it without the length prefix. It
+// reuses buf if that is large enough. Whatever length the prefix claims, at most 64 KiB are allocated until
+// data arrives. It returns [io.EOF] if r ends between frames, and [io.ErrUnexpectedEOF] if r ends within one.
 func ReadFrame(r io.Reader, limit int, buf []byte) ([]byte, error) {
-	buf = append(buf[:0], 0, 0, 0, 0) // for the length first: a variable would be allocated each time
+	buf = append(buf[:0], 0, 0, 0, 0) // read the prefix into buf, since a local array would escape to the heap
 	if _, err := io.ReadFull(r, buf); err != nil {
 		return nil, err
 	}

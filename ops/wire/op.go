@@ -41,15 +41,15 @@ const (
 	OpCloseSession         Op = -11
 	OpError                Op = -1 // the type of a failed result in a multi reply
 
-	// OpAttach moves a session to another connection. It is the embedded
-	// server's own and never on a client's wire.
+	// OpAttach moves a session to another connection. It is internal to the embedded server; clients never
+	// send it.
 	OpAttach Op = -20
 
-	// OpRestore replaces the tree by a snapshot. It, too, is never on a client's wire.
+	// OpRestore replaces the tree with a snapshot. It is also internal to the embedded server.
 	OpRestore Op = -21
 )
 
-// The transaction ids that are not a client's count of its requests.
+// Reserved xids.
 const (
 	XidNotification int32 = -1
 	XidPing         int32 = -2
@@ -76,8 +76,8 @@ func (o Op) String() string {
 	return "op " + strconv.Itoa(int(o))
 }
 
-// IsWrite reports whether a client's request for o goes through the log of the
-// ensemble. Sync does, since it waits for what is in the log before it.
+// IsWrite reports whether a request for o goes through the ensemble's log. This includes sync, which must
+// wait for earlier log entries.
 func (o Op) IsWrite() bool {
 	switch o {
 	case OpCreate, OpDelete, OpSetData, OpSetACL, OpSync, OpMulti, OpCreate2, OpReconfig, OpCreateContainer, OpCreateTTL, OpCloseSession:
@@ -86,8 +86,8 @@ func (o Op) IsWrite() bool {
 	return false
 }
 
-// Requested reports whether o is an operation that a client of Apache ZooKeeper 3.9 may
-// ask for by itself. A check is legal in a multi alone.
+// Requested reports whether a client of Apache ZooKeeper 3.9 may send o as a standalone request. A check is
+// valid only inside a multi.
 func (o Op) Requested() bool {
 	switch o {
 	case OpNotification, OpCheck, OpDeleteContainer, OpCreateSession, OpError, OpAttach, OpRestore:

@@ -64,7 +64,7 @@ func (a *ACL) Append(b []byte) []byte {
 	return AppendString(AppendString(AppendInt32(b, int32(a.Perms)), a.Scheme), a.ID)
 }
 
-// WorldACL lets anyone do anything.
+// WorldACL returns the open ACL, world:anyone with all permissions.
 func WorldACL() []ACL { return []ACL{{Perms: PermAll, Scheme: "world", ID: "anyone"}} }
 
 func decodeACLs(d *Decoder) []ACL {

@@ -1,7 +1,6 @@
 package wire
 
-// CreateRequest asks for a new znode (create, create2, createContainer and, with
-// the time to live after it, createTTL).
+// CreateRequest is the body of create, create2 and createContainer. See also [CreateTTLRequest].
 type CreateRequest struct {
 	Path  string
 	Data  []byte // nil is null
@@ -22,15 +21,14 @@ func (r *CreateRequest) Append(b []byte) []byte {
 	return AppendInt32(AppendACLs(AppendBytes(AppendString(b, r.Path), r.Data), r.ACL), r.Flags)
 }
 
-// DeleteRequest deletes a znode whose version is Version, or any if -1. A
-// check has the same shape.
+// DeleteRequest deletes a znode if its version matches. Version -1 matches any version.
 type DeleteRequest struct {
 	Path    string
 	Version int32
 }
 
-// CheckRequest succeeds if the znode's version is Version, or exists if -1. It
-// is legal in a multi only.
+// CheckRequest succeeds if the znode exists and its version matches. Version -1 matches any version. It is
+// valid only inside a multi.
 type CheckRequest = DeleteRequest
 
 // Decode reads the record.
@@ -41,8 +39,7 @@ func (r *DeleteRequest) Append(b []byte) []byte {
 	return AppendInt32(AppendString(b, r.Path), r.Version)
 }
 
-// SetDataRequest replaces the data of a znode whose version is Version, or any
-// if -1.
+// SetDataRequest replaces a znode's data if its version matches. Version -1 matches any version.
 type SetDataRequest struct {
 	Path    string
 	Data    []byte // nil is null
@@ -76,8 +73,8 @@ func (r *PathWatchRequest) Append(b []byte) []byte {
 	return AppendBool(AppendString(b, r.Path), r.Watch)
 }
 
-// PathRequest is a path alone: sync, getACL, getEphemerals,
-// getAllChildrenNumber. A sync is answered by the same record.
+// PathRequest is the body of sync, getACL, getEphemerals and getAllChildrenNumber. It is also the reply to
+// sync.
 type PathRequest struct{ Path string }
 
 // Decode reads the record.
@@ -105,8 +102,8 @@ func (r *CreateTTLRequest) Append(b []byte) []byte {
 	return AppendInt64(r.CreateRequest.Append(b), r.TTL)
 }
 
-// SetACLRequest replaces the ACL of a znode whose aversion is Version, or any if
-// -1. It is answered by a Stat.
+// SetACLRequest replaces a znode's ACL if its aversion matches. Version -1 matches any version. The reply is
+// a Stat.
 type SetACLRequest struct {
 	Path    string
 	ACL     []ACL
@@ -125,14 +122,13 @@ func (r *SetACLRequest) Append(b []byte) []byte {
 	return AppendInt32(AppendACLs(AppendString(b, r.Path), r.ACL), r.Version)
 }
 
-// ReconfigRequest changes the members of the ensemble: either by Joining and
-// Leaving, or to NewMembers. Empty is null. It is answered by a
-// GetDataResponse with the new configuration.
+// ReconfigRequest changes the ensemble's membership, either incrementally (Joining and Leaving) or completely
+// (NewMembers). Empty strings are encoded as null. The reply is a GetDataResponse with the new configuration.
 type ReconfigRequest struct {
 	Joining    string // server specifications, separated by commas
 	Leaving    string // server ids, separated by commas
 	NewMembers string // server specifications, separated by commas
-	Config     int64  // the version it applies to, or -1
+	Config     int64  // expected configuration version, or -1 for any
 }
 
 // Decode reads the record.
@@ -155,10 +151,12 @@ func (r *ReconfigRequest) Append(b []byte) []byte {
 	return AppendInt64(b, r.Config)
 }
 
-// MultiOp is one operation of a multi or multiRead. Exactly the fields of its
-// Op are used: Create for the kinds of create, with TTL for createTTL, Path and
-// Version for delete and check, Path, Data and Version for setData, Path alone
-// for the reads.
+// MultiOp is one operation of a multi or multiRead. Op determines which fields are used:
+//
+//   - creates: Create, plus TTL for createTTL
+//   - delete and check: Path and Version
+//   - setData: Path, Data and Version
+//   - reads: Path
 type MultiOp struct {
 	Op      Op
 	Create  CreateRequest
@@ -167,23 +165,23 @@ type MultiOp struct {
 	Data    []byte
 	Version int32
 
-	// DefaultACL is not sent. It says that the open ACL of a create stands for none, so that the session chooses.
+	// DefaultACL is not sent. It marks the open ACL in Create as a default, which the session may replace.
 	DefaultACL bool
 	// OpenACL is not sent. If the session chooses [WorldACL] for a recipe's znode, the znode gets this ACL instead.
 	OpenACL []ACL
 }
 
-// MultiRequest is a list of operations: all or none for a multi, each on its
-// own for a multiRead. On the wire each follows a header and a last header
-// (-1, true, -1) ends the list.
+// MultiRequest is a list of operations. A multi applies them atomically, whereas each read in a multiRead
+// succeeds or fails independently. On the wire, a header precedes each operation, and the header (-1, true,
+// -1) terminates the list.
 type MultiRequest struct{ Ops []MultiOp }
 
-// MaxMultiOps bounds the operations of one request. No frame within
-// jute.maxbuffer holds as many: the shortest takes 18 bytes.
+// MaxMultiOps limits the number of operations in one request. A frame within the default jute.maxbuffer
+// cannot reach this limit.
 const MaxMultiOps = 1 << 20
 
-// Decode reads the record. An operation that a multi cannot hold fails the
-// decoder with [ErrMultiOp], since the shape of what follows is then unknown.
+// Decode reads the record. It fails with [ErrMultiOp] at an operation that is not allowed in a multi, since
+// the rest cannot be parsed.
 func (r *MultiRequest) Decode(d *Decoder) {
 	r.Ops = r.Ops[:0]
 	for {
@@ -199,8 +197,8 @@ func (r *MultiRequest) Decode(d *Decoder) {
 	}
 }
 
-// Next reads one operation, and returns false at the end of the list. It suits long lists, of which a
-// [MultiRequest] would keep every operation.
+// Next decodes one operation into m, and returns false at the end of the list. Unlike [MultiRequest.Decode],
+// it does not keep the whole list in memory.
 func (m *MultiOp) Next(d *Decoder) bool {
 	op := Op(d.Int32())
 	done := d.Bool()
@@ -263,7 +261,8 @@ func AppendMultiRead(b []byte, op Op, path string) []byte {
 	return AppendBool(AppendString(AppendMultiHeader(b, op, false, -1), path), false)
 }
 
-// AppendMultiHeader appends what goes before each part of a multi, or ends it.
+// AppendMultiHeader appends the header that precedes each entry of a multi or, with done set, terminates the
+// list.
 func AppendMultiHeader(b []byte, op Op, done bool, code Code) []byte {
 	return AppendInt32(AppendBool(AppendInt32(b, int32(op)), done), int32(code))
 }

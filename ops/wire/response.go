@@ -2,13 +2,13 @@ package wire
 
 import "errors"
 
-// ErrMultiOp means that a multi holds an operation that it cannot hold.
+// ErrMultiOp means that a multi contains an operation that is not allowed there.
 var ErrMultiOp = errors.New("operation is not allowed in a multi")
 
 // CreateResponse answers create (Path alone) and create2 (with Stat).
 type CreateResponse struct {
 	Path string
-	Stat *Stat // create2 alone
+	Stat *Stat // only for create2
 }
 
 // Decode reads the path and, where r.Stat is set, the Stat after it.
@@ -85,11 +85,11 @@ func (r *CountResponse) Decode(d *Decoder) { r.Total = d.Int32() }
 // Append encodes the record.
 func (r *CountResponse) Append(b []byte) []byte { return AppendInt32(b, r.Total) }
 
-// MultiResult is the outcome of one operation of a multi or multiRead. The creation of
-// a container or of a znode with a time to live is answered as [OpCreate2]. Op is
-// [OpError] when the list was refused, or this read failed; Err is then the
-// code: in a failed multi 0 before the operation that failed, its own there,
-// and -2 after.
+// MultiResult is the outcome of one operation in a multi or multiRead. Container and TTL creates are reported
+// as [OpCreate2].
+//
+// If the multi or this read failed, Op is [OpError] and Err is the code. In a failed multi, operations before
+// the failing one have [CodeOK], and those after it have [CodeRuntimeInconsistency].
 type MultiResult struct {
 	Op       Op
 	Err      Code
@@ -118,8 +118,8 @@ func (r *MultiResponse) Decode(d *Decoder) {
 	}
 }
 
-// Next reads one result, and returns false at the end of the list. It suits long lists, of which a
-// [MultiResponse] would keep every result.
+// Next decodes one result into m, and returns false at the end of the list. Unlike [MultiResponse.Decode], it
+// does not keep the whole list in memory.
 func (m *MultiResult) Next(d *Decoder) bool {
 	op := Op(d.Int32())
 	done := d.Bool()
@@ -128,7 +128,7 @@ func (m *MultiResult) Next(d *Decoder) bool {
 		return false
 	}
 	*m = MultiResult{Op: op, Err: code}
-	if op != OpError && code != CodeOK { // ClickHouse Keeper keeps the operation of a failed read, and sends no body
+	if op != OpError && code != CodeOK { // for a failed read, ClickHouse Keeper sends the original opcode and no body
 		m.Op = OpError
 		return true
 	}

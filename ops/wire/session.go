@@ -1,15 +1,15 @@
 package wire
 
-// ConnectRequest opens a session, or takes up an older one on a new
-// connection. It is the first frame of a connection and has no header.
+// ConnectRequest opens a new session or resumes an existing one. It is the first frame on a connection and
+// has no header.
 type ConnectRequest struct {
 	ProtocolVersion int32
 	LastZxidSeen    int64
-	Timeout         int32 // asked for, in milliseconds
+	Timeout         int32 // requested session timeout in milliseconds
 	SessionID       int64 // 0 for a new session
 	Password        []byte
-	ReadOnly        bool // a read-only server would do
-	HasReadOnly     bool // the client sent that byte (from 3.4 on); the reply mirrors it
+	ReadOnly        bool // the client accepts a read-only server
+	HasReadOnly     bool // the optional ReadOnly byte (since 3.4) is present; if so, the reply has it too
 }
 
 // Decode reads the record. The last byte may be missing, as it is from clients
@@ -34,8 +34,8 @@ func (r *ConnectRequest) Append(b []byte) []byte {
 	return b
 }
 
-// ConnectResponse tells the session and its negotiated timeout. A timeout of 0
-// means that the session asked for is gone.
+// ConnectResponse contains the session ID and the negotiated timeout. A timeout of 0 means that the requested
+// session has expired.
 type ConnectResponse struct {
 	ProtocolVersion int32
 	Timeout         int32 // milliseconds
@@ -55,8 +55,8 @@ func (r *ConnectResponse) Decode(d *Decoder) {
 	r.ReadOnly = r.HasReadOnly && d.Bool()
 }
 
-// Append encodes the record, with the last byte only if HasReadOnly: "45-byte
-// request -> 37-byte reply, 44 -> 36".
+// Append encodes the record, with the ReadOnly byte only if HasReadOnly is set. A 45-byte request gets a
+// 37-byte reply, and a 44-byte request gets 36 bytes.
 func (r *ConnectResponse) Append(b []byte) []byte {
 	b = AppendInt64(AppendInt32(AppendInt32(b, r.ProtocolVersion), r.Timeout), r.SessionID)
 	b = AppendBytes(b, r.Password)
@@ -139,8 +139,8 @@ func (r *WatcherEvent) Append(b []byte) []byte {
 	return AppendString(AppendInt32(AppendInt32(b, int32(r.Type)), r.State), r.Path)
 }
 
-// SetWatches re-arms the watches of a client on its new connection. It answers
-// with an event for each that has fired since RelativeZxid.
+// SetWatches restores a client's watches on a new connection. The server sends an event for each watch that
+// would have fired since RelativeZxid.
 type SetWatches struct {
 	RelativeZxid       int64
 	Data, Exist, Child []string
@@ -159,8 +159,8 @@ func (r *SetWatches) Append(b []byte) []byte {
 	return AppendStrings(AppendStrings(AppendStrings(AppendInt64(b, r.RelativeZxid), r.Data), r.Exist), r.Child)
 }
 
-// SetWatches2 is a SetWatches with the watches of addWatch after it. Those
-// never fire for what was missed: they are armed again and no more.
+// SetWatches2 extends SetWatches with persistent watches. These are only restored; they do not fire for
+// missed changes.
 type SetWatches2 struct {
 	SetWatches
 
@@ -183,11 +183,11 @@ type AddWatchMode int32
 
 // The modes of addWatch.
 const (
-	WatchPersistent AddWatchMode = 0 // as getData and getChildren leave it, and it stays
-	WatchRecursive  AddWatchMode = 1 // on the whole subtree, without events of lists of children
+	WatchPersistent AddWatchMode = 0 // a persistent data and child watch
+	WatchRecursive  AddWatchMode = 1 // covers the whole subtree, without NodeChildrenChanged events
 )
 
-// AddWatchRequest leaves a watch that stays. It is answered by an ErrorResponse.
+// AddWatchRequest sets a persistent watch. The reply is an ErrorResponse.
 type AddWatchRequest struct {
 	Path string
 	Mode AddWatchMode
@@ -201,7 +201,7 @@ func (r *AddWatchRequest) Append(b []byte) []byte {
 	return AppendInt32(AppendString(b, r.Path), int32(r.Mode))
 }
 
-// WatcherType says which watches removeWatches takes off and checkWatches asks for.
+// WatcherType selects the watches for removeWatches and checkWatches.
 type WatcherType int32
 
 // The types of watches.
@@ -213,8 +213,8 @@ const (
 	WatcherRecursive  WatcherType = 5 // since 3.9
 )
 
-// WatchesRequest takes off watches of this connection (removeWatches), or asks
-// whether there are any (checkWatches).
+// WatchesRequest removes this connection's watches on a path (removeWatches), or checks whether any exist
+// (checkWatches).
 type WatchesRequest struct {
 	Path string
 	Type WatcherType
@@ -232,7 +232,7 @@ func (r *WatchesRequest) Append(b []byte) []byte {
 type AuthRequest struct {
 	Type   int32 // unused
 	Scheme string
-	Auth   []byte // what proves it: for digest, user:password
+	Auth   []byte // credentials; user:password for digest
 }
 
 // Decode reads the record. Auth aliases the frame.
@@ -243,7 +243,7 @@ func (r *AuthRequest) Append(b []byte) []byte {
 	return AppendBytes(AppendString(AppendInt32(b, r.Type), r.Scheme), r.Auth)
 }
 
-// SASLToken is a step of a SASL exchange, both ways.
+// SASLToken is one message of a SASL exchange, in either direction.
 type SASLToken struct{ Token []byte }
 
 // Decode reads the record. Token aliases the frame.
@@ -252,11 +252,10 @@ func (r *SASLToken) Decode(d *Decoder) { r.Token = d.Bytes() }
 // Append encodes the record.
 func (r *SASLToken) Append(b []byte) []byte { return AppendBytes(b, r.Token) }
 
-// Identity is what a connection has proved by one scheme.
+// Identity is an authenticated identity of a connection.
 type Identity struct{ Scheme, ID string }
 
-// Identities answers whoAmI, and goes with every write in the log of the
-// embedded servers.
+// Identities is the reply to whoAmI. The embedded servers also store it with every write in their log.
 type Identities []Identity
 
 // Decode reads the record.

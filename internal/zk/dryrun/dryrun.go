@@ -1,5 +1,6 @@
-// Package dryrun has the log of a preview. Under a context that carries one, package ops sends no write: it adds the
-// write to the log, and answers it itself. So a preview can run the code of the write.
+// Package dryrun records the writes of a dry run. If a context carries a [Log], package ops adds each write
+// to the log and simulates the reply instead of sending the write. A dry run can therefore use the same code
+// as a real run.
 package dryrun
 
 import (
@@ -8,13 +9,13 @@ import (
 	"sync"
 )
 
-// Action is what a write does to a znode.
+// Action is the kind of a write.
 type Action byte
 
 // The actions.
 const (
 	Create Action = iota
-	Change        // of the value or the ACL
+	Change        // sets the value or the ACL
 	Delete
 )
 
@@ -31,7 +32,7 @@ type entry struct {
 	session any
 }
 
-// Log has the writes of one preview, each once. Several goroutines may use it.
+// Log holds the writes of one dry run, without duplicates. It is safe for concurrent use.
 type Log struct {
 	mu      sync.Mutex
 	entries []entry
@@ -40,16 +41,16 @@ type Log struct {
 
 type key struct{}
 
-// With returns a context under which writes go to l.
+// With returns a context whose writes are recorded in l instead of being sent.
 func With(ctx context.Context, l *Log) context.Context { return context.WithValue(ctx, key{}, l) }
 
-// From returns the log of a preview, or nil if writes under ctx are sent.
+// From returns the Log in ctx, or nil if this is not a dry run.
 func From(ctx context.Context) *Log {
 	l, _ := ctx.Value(key{}).(*Log)
 	return l
 }
 
-// Add records a write of a session. A change of a znode that the preview has created is part of the creation.
+// Add records a write by session. It ignores duplicates, and changes to a znode that this dry run created.
 func (l *Log) Add(session any, w Write) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -5,32 +5,32 @@ import (
 	"time"
 )
 
-// Ledger computes when the session timeout may have started at the servers.
+// Ledger computes a lower bound on the time at which the leader last reset the session's expiry timer.
 //
-// An answer of a server proves little: a server that has lost the quorum still answers, while the
-// others let the session expire. An acknowledged write proves more, since it needed a quorum. But
-// the timeout does not start at the write: the server that took it may have failed before its next
-// report to the leader. It starts at the newest request, even a ping, that was sent at least the
-// time of a report before the write. A new connection proves nothing, because a leader that has lost
-// its quorum accepts it.
+// A reply alone proves little: a server that is cut off from the quorum still replies while the others expire
+// the session. An acknowledged write proves that the server was in contact with a quorum. Even so, the timer
+// may not have been reset for that write, because the server may fail before its next session report to the
+// leader. The safe bound is the latest answered request, including pings, that was sent at least one report
+// delay before the write. A reconnect proves nothing, because a leader that has lost its quorum still accepts
+// it.
 //
-// All times are those at which requests were sent, by a clock that includes the time when the
-// machine sleeps. Several goroutines may use a Ledger.
+// All times are request send times, on a clock that keeps running while the machine is suspended. A Ledger is
+// safe for concurrent use.
 type Ledger struct {
 	mu               sync.Mutex
 	timeout          time.Duration
 	observers        bool
 	observersKnown   bool            // SetObservers was called
-	follower         time.Duration   // earliest start of the timeout if a follower reports the session
-	observer         time.Duration   // the same for an observer
-	answeredRequests []time.Duration // recent requests with an answer, in order
+	follower         time.Duration   // the lower bound if the session is on a follower
+	observer         time.Duration   // the lower bound if the session may be on an observer
+	answeredRequests []time.Duration // send times of recently answered requests, oldest first
 }
 
 // spacing returns the minimum time between two remembered requests.
 func (k *Ledger) spacing() time.Duration { return min(k.timeout/200, 200*time.Millisecond) }
 
-// Connect records a connect request that was granted a timeout. The first one creates the session,
-// and the leader's timeout starts with it.
+// Connect records a successful connect request and the granted timeout. The first connect creates the session
+// and starts the leader's expiry timer.
 func (k *Ledger) Connect(sent, timeout time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -56,7 +56,7 @@ func (k *Ledger) Budget() Budget {
 
 func (k *Ledger) budget() Budget { return Budget{Timeout: k.timeout, Observers: k.observers} }
 
-// Hear records the answer to a request.
+// RecordReply records that the request sent at the given time was answered.
 func (k *Ledger) Hear(sent time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -83,7 +83,7 @@ func (k *Ledger) report(observers bool) time.Duration {
 	return Budget{Timeout: k.timeout, Observers: observers}.Report()
 }
 
-// rememberRequest remembers sent, and forgets times that no later write needs.
+// rememberRequest records a send time, and drops old ones that no future write can use.
 func (k *Ledger) rememberRequest(sent time.Duration) {
 	if n := len(k.answeredRequests); n == 0 || sent >= k.answeredRequests[n-1]+k.spacing() {
 		k.answeredRequests = append(k.answeredRequests, sent)
@@ -107,16 +107,17 @@ func (k *Ledger) timeoutStart() time.Duration {
 	return k.observer
 }
 
-// Steady reports whether the session has the margin of a holder on healthy servers, and keeps it
-// while they stay healthy. A recent gap between answers counts already: Since stands still for as
-// long when it reaches the gap.
+// Steady reports whether the session has the safety margin that is normal on healthy servers, and will keep
+// it while they stay healthy. A recent gap between replies already makes it false, because Since lags behind
+// the replies and will later stall for the length of that gap.
 func (k *Ledger) Steady(now time.Duration) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b := k.budget()
 	last := k.timeoutStart()
-	// The floor is for short timeouts, where a round trip or a busy machine outlasts a heartbeat. A very
-	// long timeout has margin to spare, and a late ping would cost it minutes.
+	// The second term is for short timeouts, where a round trip or a busy machine can take longer than a
+	// heartbeat interval. The third is for very long timeouts, which have margin to spare, and where one late
+	// ping would otherwise make the session unsteady for minutes.
 	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second), b.Timeout/32)
 	if now-last > b.Report()+gap {
 		return false
@@ -130,8 +131,9 @@ func (k *Ledger) Steady(now time.Duration) bool {
 	return now-last <= gap
 }
 
-// Due returns the time from which a write advances Since by about a heartbeat, or across a gap. It
-// is at most a late heartbeat after now.
+// Due returns when the next heartbeat write should be sent: the earliest time at which a write would advance
+// Since by about one heartbeat interval, or past a gap in the replies. The result is at most LateHeartbeat
+// after now.
 func (k *Ledger) Due(now time.Duration) time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -144,7 +146,7 @@ func (k *Ledger) Due(now time.Duration) time.Duration {
 		}
 		next = max(next, at)
 	}
-	if next == since { // a later write needs a request to count from
+	if next == since { // there is no newer request to advance to yet, so one must be sent first
 		return since + b.Heartbeat()
 	}
 	return min(next+b.Report(), now+b.LateHeartbeat())

@@ -1,7 +1,9 @@
-// Package lockenv passes the list of the locks that enclose a process through its environment.
+// Package lockenv passes inherited locks, which an ancestor process holds, to child processes in an
+// environment variable.
 //
-// The variable has a line for each znode, the outermost first. A line that is no path names the
-// ensemble of the znodes after it: the servers with their chroot, and after a tab the context.
+// The variable has one line per lock znode, outermost first. A line that does not start with "/" identifies
+// the ensemble of the znodes that follow it. It contains the connection string and, optionally, a tab and the
+// zooctl context name.
 package lockenv
 
 import (
@@ -9,25 +11,26 @@ import (
 	"strings"
 )
 
-// Variable is the name of the list in the environment.
+// Variable is the environment variable that lists the inherited locks.
 const Variable = "ZOOCTL_FENCE_NODES"
 
-// BarrierVariable has the znodes by which a process is a member of barriers, one on each line. They fence no write.
+// BarrierVariable is the environment variable that lists a process's barrier member znodes, one per line.
+// They are not used to fence writes.
 const BarrierVariable = "ZOOCTL_BARRIER_NODES"
 
-// Ensemble is where a lock is. The zero value is unknown.
+// Ensemble identifies the servers that store a lock. The zero value means unknown.
 type Ensemble struct {
-	Servers string // as --servers takes them
-	Context string // or ""
+	Servers string // connection string, as for --servers
+	Context string // zooctl context name, or ""
 }
 
-// Lock is a znode that exists while the process may write.
+// Lock is an inherited lock. The process may write only while the lock's znode exists.
 type Lock struct {
 	Ensemble
-	Node string // inside the chroot
+	Node string // relative to the chroot
 }
 
-// Parse reads a value of the variable.
+// Parse parses the value of [Variable].
 func Parse(value string) (locks []Lock) {
 	var at Ensemble
 	for line := range strings.SplitSeq(value, "\n") {
@@ -40,7 +43,7 @@ func Parse(value string) (locks []Lock) {
 	return locks
 }
 
-// Only returns a value of the variable with only some of its znodes.
+// Filter returns a value for [Variable] that keeps only the given znodes from value.
 func Only(value string, nodes []string) string {
 	var lines []string
 	for _, l := range Parse(value) {
@@ -53,13 +56,13 @@ func Only(value string, nodes []string) string {
 
 func (e Ensemble) line() string { return strings.TrimSuffix(e.Servers+"\t"+e.Context, "\t") }
 
-// On returns env with the ensemble of the znodes that Add gets next.
+// WithEnsemble returns a copy of env in which znodes added later by [Add] belong to e.
 func On(env []string, e Ensemble) []string { return Add(env, e.line()) }
 
-// Add returns env with more znodes.
+// Add returns a copy of env with nodes appended to [Variable].
 func Add(env []string, nodes ...string) []string { return AddTo(env, Variable, nodes...) }
 
-// AddTo returns env with more lines in a variable.
+// AddTo returns a copy of env with lines appended to the named variable.
 func AddTo(env []string, variable string, more ...string) []string {
 	lines := append([]string{Lookup(env, variable)}, more...)
 	return append(slices.Clip(env), variable+"="+strings.TrimPrefix(strings.Join(lines, "\n"), "\n"))

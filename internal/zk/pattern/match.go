@@ -2,13 +2,13 @@ package pattern
 
 import "strings"
 
-// Match reports whether the path itself matches.
+// Match reports whether path matches the pattern. Unlike [Path.Covers], it ignores matching ancestors.
 func (p *Path) Match(path string) bool {
 	rest, absolute := strings.CutPrefix(path, "/")
 	if !absolute {
 		return false
 	}
-	// After a mismatch, the last "**" takes one more level. Earlier ones never need to.
+	// On a mismatch, backtrack: the most recent "**" consumes one more level. Earlier ones never need to.
 	retryPart, retryRest := -1, ""
 	for i := 0; ; {
 		name, after, _ := strings.Cut(rest, "/")

@@ -1,10 +1,11 @@
-// Package pattern is the one dialect of patterns for znodes: that of sh, with "**" for any number of levels.
+// Package pattern implements glob patterns for znodes. The syntax is that of sh, plus "**" for any number of
+// levels.
 //
-// Unlike in sh, "*" also matches a leading dot, because no znode is hidden. And a malformed pattern is an
-// error instead of literal text, because patterns select what is deleted.
+// There are two other differences from sh. "*" matches a leading dot, because znodes are never hidden. A
+// malformed pattern is an error instead of literal text, because patterns may select znodes for deletion.
 //
-// Names are translated to regular expressions. [path.Match] reads "[!k]" as "! or k", and it lacks classes
-// such as "[[:digit:]]".
+// Patterns are translated to regular expressions. [path.Match] is unsuitable: it reads "[!k]" as "! or k",
+// and lacks character classes such as "[[:digit:]]".
 package pattern
 
 import (
@@ -127,7 +128,7 @@ func (t *translation) character() (rune, error) {
 	return r, nil
 }
 
-// set translates what follows a "[". A "]" in the first place is a member.
+// bracketExpr translates a bracket expression after its "[". A "]" in the first position is literal.
 func (t *translation) set() error {
 	t.out.WriteString("[")
 	if t.skip("!") || t.skip("^") {
@@ -145,7 +146,7 @@ func (t *translation) set() error {
 	return errors.New(`a "[" has no "]"`)
 }
 
-// member translates a character, a range or a class in a set.
+// bracketItem translates one character, range or class in a bracket expression.
 func (t *translation) member() error {
 	if t.skip("[:") {
 		return t.class()

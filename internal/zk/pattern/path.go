@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 )
 
-// Path is a pattern for absolute paths. A part "**" matches any number of levels, and at the end at least one.
+// Path is a glob pattern for absolute paths. A "**" component matches zero or more levels, or one or more at
+// the end of the pattern.
 type Path struct {
 	Parts []Name
 
@@ -35,7 +36,7 @@ func ParsePath(text string) (*Path, error) {
 	return p, nil
 }
 
-// Subtrees parses a pattern for subtrees to leave alone. It may end with "/".
+// ParseSubtrees parses a pattern for subtrees to exclude. Unlike [ParsePath], it allows a trailing "/".
 func Subtrees(text string) (*Path, error) {
 	if len(text) > 2 {
 		text = strings.TrimSuffix(text, "/")
@@ -43,18 +44,18 @@ func Subtrees(text string) (*Path, error) {
 	return ParsePath(text)
 }
 
-// MatchesAll reports whether the pattern names no znode in particular: "/", "/*", "/**".
+// MatchesAll reports whether every component is a catch-all wildcard, as in "/", "/*" and "/**".
 func (p *Path) MatchesAll() bool {
 	return !slices.ContainsFunc(p.Parts, func(n Name) bool { return !n.MatchesAll() })
 }
 
-// Covers reports whether a znode or one above it matches, or has the pattern as its path.
+// Covers reports whether path or one of its ancestors matches the pattern or equals its literal text.
 func (p *Path) Covers(path string) bool {
 	if zpath.Within(path, p.text) {
 		return true
 	}
 	rest := strings.TrimPrefix(path, "/")
-	// After a mismatch, the last "**" takes one more level. Earlier ones never need to.
+	// On a mismatch, backtrack: the most recent "**" consumes one more level. Earlier ones never need to.
 	retryPart, retryRest := -1, ""
 	for i := 0; i < len(p.Parts); i++ {
 		name, after, _ := strings.Cut(rest, "/")

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 )
 
-// Rebase returns patterns that cover below the path to what the given ones cover below from.
+// Rebase translates patterns from one root to another, so that they cover the same relative paths. For
+// example, rebasing /a/x* from /a to /b gives /b/x*.
 func Rebase(patterns []string, from, to string) []string {
 	if from == to {
 		return patterns
@@ -24,7 +25,7 @@ func Rebase(patterns []string, from, to string) []string {
 	return rebased
 }
 
-// Below returns the pattern that matches what text does if its paths begin at root.
+// Below prefixes the pattern text with the literal path root.
 func Below(root, text string) string {
 	return "/" + strings.Join(slices.Concat(pathNames(Escape(root)), pathNames(text)), "/")
 }
@@ -34,7 +35,8 @@ func (p *Path) Reaches(root string) bool {
 	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(pathNames(p.text), pathNames(root)), true)
 }
 
-// reachedParts says for each part of a pattern, and for its end, whether a match of names can continue there.
+// reachedParts runs a pattern as an NFA over the path components in names. Element i of the result reports
+// whether matching can continue at parts[i]. The extra last element stands for a complete match.
 func reachedParts(parts, names []string) []bool {
 	reached := make([]bool, len(parts)+1)
 	reached[0] = true
@@ -50,7 +52,7 @@ func reachedParts(parts, names []string) []bool {
 				next[at+1] = true
 			}
 		}
-		next[len(parts)] = next[len(parts)] || reached[len(parts)] // a pattern covers all below a match
+		next[len(parts)] = next[len(parts)] || reached[len(parts)] // descendants of a match are covered too
 		reached = next
 	}
 	return reached

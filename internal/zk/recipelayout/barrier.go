@@ -11,13 +11,13 @@ import (
 const (
 	BarrierReady = "ready" // its creation opens a double barrier
 	LatchOpen    = "open"
-	LatchHit     = "h-" // the prefix of a hit
+	LatchHit     = "h-" // name prefix of the znodes that count a latch down
 )
 
-// The value of the ready znode of a double barrier.
+// Contents of a double barrier's ready znode.
 const (
-	ReadyAdmits    = "admits up to zxid " // begins its second line
-	ReadySucceeded = "succeeded"          // all of it, once the commands of a round that halts have succeeded
+	ReadyAdmits    = "admits up to zxid " // prefix of the second line
+	ReadySucceeded = "succeeded"          // the whole value, once all commands of a halt-on-failure round have succeeded
 )
 
 // IsReadyValue reports whether a double barrier has written this value to its ready znode.
@@ -25,13 +25,15 @@ func IsReadyValue(data []byte) bool {
 	return string(data) == ReadySucceeded || strings.Contains(string(data), "\n"+ReadyAdmits)
 }
 
-// MeetingMissedSuffix names the sibling of a meeting that has the sequence numbers that its rounds have skipped.
+// MeetingMissedSuffix is the suffix of the sibling znode that lists the sequence numbers skipped by a
+// meeting's rounds. A meeting is a reusable barrier that releases processes in rounds of a fixed size.
 const MeetingMissedSuffix = "-zooctl-missed"
 
-// HaltMark ends the value of a member of a double barrier that halts at the first failure.
+// HaltMark is appended to a double barrier member's value if the barrier halts at the first failure.
 const HaltMark = "\nhalts"
 
-// Count parses the value of a latch or a semaphore: the hits that open it, or its permits.
+// ParseCount parses the value of a latch (the count needed to open it) or a semaphore (its number of
+// permits).
 func Count(data []byte) (n int, ok bool) {
 	n, err := strconv.Atoi(string(data))
 	return n, err == nil && n > 0
@@ -41,7 +43,7 @@ func Count(data []byte) (n int, ok bool) {
 // that may pass.
 func FormatMeeting(n int, last int64) []byte { return fmt.Appendf(nil, "%d %d", n, last) }
 
-// ParseMeeting reads what FormatMeeting writes.
+// ParseMeeting parses the output of FormatMeeting.
 func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	a, b, _ := strings.Cut(string(data), " ")
 	n, ok = Count([]byte(a))
@@ -49,8 +51,8 @@ func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	return n, last, ok && err == nil && last >= -1
 }
 
-// MeetingNumber parses the name of a process in a meeting: an id, a dash and the sequence number. It refuses the
-// negative numbers that follow the greatest int32.
+// MeetingNumber returns the sequence number from a meeting participant's znode name, which has the form
+// UUID-NUMBER. It rejects the negative numbers that occur after the counter overflows.
 func MeetingNumber(name string) (int64, bool) {
 	if len(name) != GUIDLength+1+SequenceDigits || name[GUIDLength] != '-' {
 		return 0, false

@@ -2,10 +2,12 @@ package recipelayout
 
 import "strings"
 
-// IsPartyMember reports whether name is that of a member of kazoo's Party, which has its id in the value.
+// IsPartyMember reports whether name belongs to a member of kazoo's Party, which stores the member ID in the
+// value.
 func IsPartyMember(name string) bool { return strings.HasSuffix(name, "__party__") }
 
-// MemberID returns the id in the name of a member of a group. kazoo's ShallowParty puts a UUID before it.
+// MemberID returns the ID in a group member's znode name, without the UUID prefix that kazoo's ShallowParty
+// adds.
 func MemberID(name string) string {
 	if random, id, _ := strings.Cut(name, "-"); id != "" && IsHex(random) {
 		return id

@@ -8,38 +8,38 @@ import (
 	"time"
 )
 
-// HistorySuffix names the znode beside a lock that has its last runs.
+// HistorySuffix is appended to a lock's path to name the znode that records its recent runs.
 const HistorySuffix = ".history"
 
-// MaxHistory is the most runs that a history keeps.
+// MaxHistory is the maximum number of runs in a history.
 const MaxHistory = 1000
 
-// maxHistoryBytes keeps a history with long names well below the size of a request.
+// maxHistoryBytes keeps a history well below the request size limit, even with long client names.
 const maxHistoryBytes = 512 << 10
 
-// RunStatus says how a command under a lock has ended.
+// RunStatus is the outcome of a command that ran under a lock.
 type RunStatus string
 
-// The ends of a run.
+// The possible outcomes of a run.
 const (
 	RunSucceeded   RunStatus = "ok"
 	RunFailed      RunStatus = "failed"
-	RunInterrupted RunStatus = "interrupted" // zooctl has got a signal
-	RunTimedOut    RunStatus = "timed out"   // by --max-hold
+	RunInterrupted RunStatus = "interrupted" // zooctl received a signal
+	RunTimedOut    RunStatus = "timed out"   // --max-hold was exceeded
 	RunLost        RunStatus = "lost"        // the lock was lost
-	RunAborted     RunStatus = "aborted"     // the command could not start, or its caller has ended it
+	RunAborted     RunStatus = "aborted"     // the command could not start, or its caller stopped it
 )
 
-// End is the end of a run.
+// End records how and when a run finished.
 type End struct {
 	Status RunStatus     `json:"status"`
-	Code   int           `json:"code"` // of the command
+	Code   int           `json:"code"` // the command's exit code
 	Who    string        `json:"who"`
 	At     time.Time     `json:"at"`
 	Took   time.Duration `json:"took_ns"`
 }
 
-// Reason describes the end in a few words.
+// Reason returns a short description of the outcome.
 func (e End) Reason() string {
 	if e.Status == RunFailed {
 		return "exit code " + strconv.Itoa(e.Code)
@@ -47,12 +47,12 @@ func (e End) Reason() string {
 	return string(e.Status)
 }
 
-// PastRun is a run in a history. Its times are by the clock of the servers.
+// PastRun is one entry in a history. Its times use the servers' clock.
 type PastRun struct {
 	Began time.Time `json:"began"`
 	Who   string    `json:"who"`
-	Node  string    `json:"node"`  // of the holder
-	Fence int64     `json:"fence"` // no other run has it
+	Node  string    `json:"node"`  // the holder's lock znode
+	Fence int64     `json:"fence"` // fencing token, unique to this run
 	End   *End      `json:"end,omitempty"`
 }
 
@@ -61,7 +61,7 @@ type History struct {
 	Runs []PastRun `json:"runs"` // the oldest first
 }
 
-// ErrNoHistory means that a znode has the name of a history, and other data.
+// ErrNoHistory means that a history znode contains some other kind of data.
 var ErrNoHistory = errors.New("the znode has data that is no history of runs")
 
 // ParseHistory parses the value of a history. An empty one has no runs.
@@ -73,7 +73,8 @@ func ParseHistory(data []byte) (History, error) {
 	return h, nil
 }
 
-// With returns the last runs of h, at most keep, with run as the newest or in place of its earlier entry.
+// With returns a copy of h with run appended, or updated if it is already present. Only the newest keep runs
+// are retained.
 func (h History) With(run PastRun, keep int) History {
 	runs := slices.Clone(h.Runs)
 	if i := slices.IndexFunc(runs, func(r PastRun) bool { return r.Fence == run.Fence }); i >= 0 {

@@ -7,18 +7,20 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// Keeper is a persistent child that keeps the servers from deleting a container of locks once it holds a value. No
-// library waits for this name: it sorts last, and go-zookeeper can parse it.
+// Placeholder is the name of a persistent child that stops the servers from deleting a lock's container znode
+// once that holds a value. No lock library waits for this child: its name sorts last, and go-zookeeper can
+// parse it.
 //
-// A keeper is part of its parent, and no znode of the user's. Unless the user names it, it is not listed, counted,
-// matched or compared, and it is deleted only with its parent. Copies have it, and so has the Stat of the servers.
+// zooctl treats a placeholder as part of its parent rather than as user data. Unless the user names it
+// explicitly, it is not listed, counted, matched or compared, and it is deleted only with its parent. It is
+// included in copies, and in the Stat that the servers return.
 const Keeper = "zooctl_keep__2147483647"
 
-// IsKeeper reports whether path is that of a [Keeper].
+// IsPlaceholder reports whether the last component of path is [Placeholder].
 func IsKeeper(path string) bool { return strings.HasSuffix(path, "/"+Keeper) }
 
-// NamesKeeper reports whether one of the paths, patterns or regular expressions spells out a part of [Keeper], and
-// so does not match it merely by its wildcards.
+// MentionsPlaceholder reports whether any of the paths, globs or regular expressions spells out part of
+// [Placeholder], as opposed to matching it only through wildcards.
 func NamesKeeper(selectors ...string) bool {
 	return slices.ContainsFunc(selectors, func(text string) bool {
 		name := text[strings.LastIndexByte(text, '/')+1:]
@@ -27,7 +29,8 @@ func NamesKeeper(selectors ...string) bool {
 	})
 }
 
-// WithoutKeepers removes the keepers from the matches of patterns, except those of a pattern that names them.
+// WithoutPlaceholders removes placeholders from matches, except where one of the patterns asks for them
+// explicitly.
 func WithoutKeepers(matches []string, patterns ...string) []string {
 	return slices.DeleteFunc(matches, func(path string) bool {
 		return IsKeeper(path) && !slices.ContainsFunc(patterns, func(text string) bool {

@@ -1,5 +1,6 @@
-// Package recipelayout knows the znodes of the recipes of zooctl, Curator and kazoo: their names and their values. The
-// recipes write by it, and status and doctor read by it. It sends no request. See docs/layouts.md.
+// Package recipelayout defines the znode names and value formats used by the recipes of zooctl, Curator and
+// kazoo. The recipes use it to write znodes, and the status and doctor commands use it to interpret them. It
+// sends no requests. See docs/layouts.md.
 package recipelayout
 
 import (
@@ -24,10 +25,11 @@ const (
 	Once      Kind = "once" // the records of --once and --once-per
 )
 
-// Recognize returns the recipes that the names of a znode's children indicate. There may be several: a queue's
-// path can also serve as a lock. The folders of a recipe can look like recipes too: see [Owner] and [Folders].
+// Recognize infers which recipes use a znode from the names of its children. There may be several: a queue's
+// path can also serve as a lock. A recipe's own parent znodes can look like recipes too; see [Owner] and
+// [ParentZnodes].
 //
-// Names do not show groups, kazoo's semaphores, or double barriers that have not opened.
+// Groups, kazoo semaphores and unopened double barriers cannot be recognized by name.
 func Recognize(children []string) []Kind {
 	var kinds []Kind
 	add := func(kind Kind, found bool) {
@@ -55,19 +57,19 @@ func Recognize(children []string) []Kind {
 			add(kind, kind != "")
 		}
 	}
-	if slices.Contains(kinds, Election) { // a candidate can have the znodes of a lock too
+	if slices.Contains(kinds, Election) { // an election candidate may also create lock-style znodes
 		return slices.DeleteFunc(kinds, func(k Kind) bool { return k == Lock })
 	}
 	return kinds
 }
 
-// IsEntry reports whether name is that of a client or an item of a recipe, by its mark and its sequence number.
+// IsEntry reports whether name is a sequential znode that represents a recipe's client or a queue item.
 func IsEntry(name string) bool {
 	kind := kindOfEntry(name)
 	return kind != "" && kind != Latch
 }
 
-// kindOfEntry returns the recipe that names its clients or items in this way, or "".
+// kindOfEntry returns the kind of recipe whose client or item znodes are named like name, or "".
 func kindOfEntry(name string) Kind {
 	if strings.HasPrefix(name, LatchHit) {
 		return Latch
@@ -93,7 +95,7 @@ func kindOfEntry(name string) Kind {
 	return ""
 }
 
-// Folders returns the names of the folders that a recipe has below its path.
+// ParentZnodes returns the names of the fixed children under which a recipe stores its entries.
 func Folders(kind Kind) []string {
 	switch kind {
 	case Semaphore:
@@ -108,7 +110,8 @@ func Folders(kind Kind) []string {
 	return nil
 }
 
-// Owner returns the path of the recipe that was recognized at path: for a folder of permits or items, the parent.
+// Owner returns the root path of a recipe that was recognized at path. If path is a semaphore's "leases"
+// znode or a queue's "entries" znode, the root is its parent.
 func Owner(kind Kind, path string) string {
 	slash := strings.LastIndexByte(path, '/')
 	name := path[slash+1:]

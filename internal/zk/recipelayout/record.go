@@ -8,34 +8,36 @@ import (
 	"time"
 )
 
-// The suffixes of the records beside a lock.
+// Suffixes of the run records, which are stored as siblings of a lock.
 const (
 	DoneSuffix  = ".done"  // the last run that has succeeded
-	TriedSuffix = ".tried" // the last run since then
+	TriedSuffix = ".tried" // the latest attempt since that success
 )
 
-// ClientName returns an id as records and messages name a client: on one line, and too short to fill a znode.
+// ClientName formats a client ID for records and messages, as a single line of at most 256 characters.
 func ClientName(id string) string { return fmt.Sprintf("%.256s", strings.ReplaceAll(id, "\n", " ")) }
 
-// Run is the value of a record, as JSON. Its times are by the clock of the servers.
+// Run is the JSON value of a run record. Its times use the servers' clock.
 type Run struct {
 	Began time.Time `json:"began"`
 	Who   string    `json:"who"`
-	// Tick is when the first client asked for the lock for this run. The period counts from it, so a wait, a
-	// takeover or a retry does not shift the schedule. If it is missing, Began stands for it.
+	// Tick is when the first client requested the lock for this run. The period is measured from Tick, so
+	// that waiting, takeovers and retries do not shift the schedule. If it is zero, Began is used.
 	Tick  time.Time `json:"tick,omitzero"`
-	Paths []string  `json:"paths,omitempty"` // of the locks; if missing, the first lock and any others
-	Once  bool      `json:"once,omitempty"`  // no further run is due
+	Paths []string  `json:"paths,omitempty"` // lock paths; if empty, the record applies to any job with this first lock
+	Once  bool      `json:"once,omitempty"`  // the job must not run again
 
-	Failure *End `json:"failure,omitempty"` // in PATH.tried: the last run that has ended
+	Failure *End `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
 
-	// Copy marks a record FIRST.done that repeats the success of a job with several locks, for the releases up to
-	// 5b216d0, which read no other. Covered is the record that was there before, if any.
+	// Copy marks a compatibility record. A job with several locks also records its success in the .done znode
+	// of its first lock, because releases up to 5b216d0 read only that znode. Covered preserves the record
+	// that the copy replaced, if any.
 	Copy    bool `json:"copy,omitempty"`
 	Covered *Run `json:"covered,omitempty"`
 }
 
-// Own returns the record without a copy that covers it. It is zero if there is only the copy.
+// Own returns the lock's own record: r itself or, if r is a copy, the record that it replaced. The result is
+// zero if the copy replaced nothing.
 func (r Run) Own() Run {
 	switch {
 	case !r.Copy:
@@ -46,8 +48,8 @@ func (r Run) Own() Run {
 	return Run{}
 }
 
-// CopyOver returns the copy of r that takes the place of own, which may be zero. Release 44c269e does not know
-// copies. It goes by tick and paths, so these stay those of own.
+// CopyOver returns a compatibility copy of r to store in place of own, which may be zero. Release 44c269e
+// does not recognize copies and relies on Tick and Paths, so these keep their values from own.
 func (r Run) CopyOver(own Run) Run {
 	if own.Began.IsZero() {
 		return Run{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}
@@ -57,8 +59,8 @@ func (r Run) CopyOver(own Run) Run {
 
 const stemHashBytes = 6
 
-// RecordStem returns the path of the records of a job, without a suffix. Each set of locks has its own, since
-// jobs may share a lock.
+// RecordStem returns the path of a job's run records, without the suffix. Each set of locks gets a separate
+// path, since different jobs may share a lock.
 func RecordStem(locks []string) string {
 	if len(locks) == 1 {
 		return locks[0]
@@ -67,7 +69,7 @@ func RecordStem(locks []string) string {
 	return fmt.Sprintf("%s.%x", locks[0], sum[:stemHashBytes])
 }
 
-// FirstLock returns the first of the locks from which RecordStem has made stem.
+// FirstLock recovers the first lock's path from the result of RecordStem.
 func FirstLock(stem string) string {
 	dot := len(stem) - 2*stemHashBytes - 1
 	if dot > 0 && stem[dot] == '.' && strings.Trim(stem[dot+1:], "0123456789abcdef") == "" {
@@ -76,14 +78,14 @@ func FirstLock(stem string) string {
 	return stem
 }
 
-// siblings are the znodes that a recipe keeps beside its path.
+// siblings lists the suffixes of the znodes that recipes store next to their path.
 var siblings = [...]struct {
 	suffix string
 	kind   Kind
 }{{DoneSuffix, Once}, {TriedSuffix, Once}, {QueueSideSuffix, Queue}, {KazooWaitersSuffix, Semaphore}}
 
-// Beside recognizes a znode that a recipe keeps beside its path. It returns the name or path without its suffix,
-// and the kind, which is "" for other znodes.
+// ParseSibling recognizes a znode that a recipe stores next to its path. It returns the name or path without
+// the suffix, and the recipe kind. The kind is "" for other znodes.
 func Beside(name string) (stem string, kind Kind) {
 	for _, s := range siblings {
 		if stem, ok := strings.CutSuffix(name, s.suffix); ok {
@@ -93,7 +95,7 @@ func Beside(name string) (stem string, kind Kind) {
 	return "", ""
 }
 
-// Siblings returns the paths that Beside recognizes for a recipe at path.
+// Siblings returns all paths that ParseSibling would attribute to a recipe at path.
 func Siblings(path string) []string {
 	var all []string
 	for _, s := range siblings {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The folders of a queue.
+// The parent znodes below a queue's path.
 const (
 	QueueEntries = "entries"
 	QueueTaken   = "taken"
@@ -19,22 +19,23 @@ const (
 	QueueWorkers = "workers"
 )
 
-// QueueSideSuffix names the sibling that has the folders of a queue with its items directly below its path.
+// QueueSiblingSuffix is used for queues that store their items directly below their path. Such a queue keeps
+// its other znodes in a sibling with this suffix.
 const QueueSideSuffix = "-zooctl"
 
-// The prefixes of the names of items.
+// Name prefixes of queue items.
 const (
 	KazooItem   = "entry-"
 	CuratorItem = "queue-"
 	PlainItem   = "qn-"
 )
 
-// IsItem reports whether name is that of an item in a queue.
+// IsItem reports whether name is a queue item.
 func IsItem(name string) bool { return ItemNumber(name) != "" }
 
 // ItemNumber returns the sequence number in the name of an item, or "" for other names.
 func ItemNumber(name string) string {
-	if rest, ok := strings.CutPrefix(name, KazooItem); ok { // PRIORITY-SEQ, and more if it was pushed with a delay
+	if rest, ok := strings.CutPrefix(name, KazooItem); ok { // PRIORITY-SEQ, with a further suffix for delayed items
 		priority, rest, _ := strings.Cut(rest, "-")
 		number, _, _ := strings.Cut(rest, "-")
 		if isNumber(priority) && len(number) == SequenceDigits && isNumber(number) {
@@ -52,7 +53,8 @@ func ItemNumber(name string) string {
 
 func isNumber(s string) bool { return s != "" && strings.TrimLeft(s, digits) == "" }
 
-// ParseDelay parses the name of a child of QueueDelayed: the item, and the end of its delay or zero.
+// ParseDelay parses the name of a child of QueueDelayed into the item name and its due time, which is zero if
+// it cannot be parsed.
 func ParseDelay(name string) (item string, due time.Time) {
 	number, item, ok := strings.Cut(name, "-")
 	if ms, err := strconv.ParseInt(number, 10, 64); ok && err == nil {
@@ -61,8 +63,8 @@ func ParseDelay(name string) (item string, due time.Time) {
 	return item, due
 }
 
-// CuratorDue returns the end of the delay in the name of an item of Curator's DistributedDelayQueue, or zero.
-// DistributedIdQueue has an id in the same place, so only a time from 2004 to 2109 counts.
+// CuratorDue returns the due time in an item name from Curator's DistributedDelayQueue, or zero.
+// DistributedIdQueue puts an ID in the same position, so only times from 2004 to 2109 are accepted.
 func CuratorDue(name string) time.Time {
 	rest, ok := strings.CutPrefix(name, CuratorItem+"|")
 	if !ok {
@@ -76,7 +78,7 @@ func CuratorDue(name string) time.Time {
 	return time.UnixMilli(ms)
 }
 
-// failingMark follows the name of a queue's worker in its znode while it backs off.
+// failingMark is appended to a queue worker's znode value while the worker is backing off.
 const failingMark = "\nfailing"
 
 // QueueWorker returns the data of a child of QueueWorkers.
@@ -92,7 +94,7 @@ func ParseQueueWorker(data []byte) (who string, failing bool) {
 	return strings.CutSuffix(string(data), failingMark)
 }
 
-// The folders of a pool.
+// The parent znodes below a pool's path.
 const (
 	PoolTasks   = "tasks"
 	PoolWaiting = "waiting"
@@ -103,7 +105,7 @@ const (
 	PoolDead    = "dead"
 )
 
-// TaskStarted reports whether a task below PoolGiven runs, by the version of its znode.
+// TaskStarted reports whether a task below PoolGiven has started, given the version of its znode.
 func TaskStarted(version int32) bool { return version > 0 }
 
 // WorkerName returns the name of a pool's worker without the suffix that makes it unique.
@@ -114,11 +116,11 @@ func WorkerName(znode string) string {
 	return znode
 }
 
-// The children of the path of 'pool shard'.
+// The children of a znode used by 'pool shard'.
 const (
 	ShardMembers = "members"
-	ShardKey     = "key-" // the prefix of the lock of a key
+	ShardKey     = "key-" // name prefix of the per-key locks
 )
 
-// IsShardKey reports whether name is that of the lock of a key.
+// IsShardKey reports whether name is a per-key lock.
 func IsShardKey(name string) bool { return strings.HasPrefix(name, ShardKey) }

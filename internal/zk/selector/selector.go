@@ -1,7 +1,8 @@
-// Package selector counts what the patterns, maps and identities of a command line match, and names those that
-// match nothing: a mistyped one would otherwise look like a success.
+// Package selector warns about command-line patterns, mappings and identities that match nothing. Without a
+// warning, a typo in one of them would look like success.
 //
-// A command adds its selectors to a [Tally], which travels in the context to the code that does the matching.
+// A command registers its selectors with a [Tally], which is passed in the context to the code that does the
+// matching.
 package selector
 
 import (
@@ -11,21 +12,21 @@ import (
 	"sync/atomic"
 )
 
-// Selector is one word of the user's that picks znodes, entries or fields.
+// Selector tracks one user-supplied argument that selects znodes, entries or fields.
 type Selector struct {
-	miss    string // the warning if it has no hit
+	miss    string // warning to show if nothing matches
 	hit     atomic.Bool
 	named   atomic.Bool
-	inValue func([]byte) bool // nil unless it picks a part of values
+	inValue func([]byte) bool // set only for selectors that match inside values
 }
 
 // Hit records a match.
 func (s *Selector) Hit() { s.hit.Store(true) }
 
-// isPending reports whether a hit would still change what the user is told.
+// isPending reports whether the selector has neither matched nor been warned about.
 func (s *Selector) isPending() bool { return !s.hit.Load() && !s.named.Load() }
 
-// Tally has the selectors of one command. A nil Tally has none.
+// Tally holds the selectors of one command. A nil Tally is empty.
 type Tally struct {
 	warn func(string)
 
@@ -48,10 +49,10 @@ func From(ctx context.Context) *Tally {
 	return t
 }
 
-// Add adds a selector whose hits the caller records. miss is the warning if there is none.
+// Add registers a selector. The caller must call Hit for a match; otherwise miss is shown as a warning.
 func (t *Tally) Add(miss string) *Selector { return t.AddInValues(miss, nil) }
 
-// AddInValues adds a selector that is hit by each value of [Tally.SeeValue] for which has is true.
+// AddInValues registers a selector that matches if has returns true for any value passed to [Tally.SeeValue].
 func (t *Tally) AddInValues(miss string, has func([]byte) bool) *Selector {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -60,7 +61,7 @@ func (t *Tally) AddInValues(miss string, has func([]byte) bool) *Selector {
 	return s
 }
 
-// SeeValue records the hits of the selectors that pick parts of values.
+// SeeValue tests data against the selectors registered with [Tally.AddInValues].
 func (t *Tally) SeeValue(data []byte) {
 	for _, s := range t.selectors() {
 		if s.inValue != nil && s.isPending() && s.inValue(data) {
@@ -69,7 +70,8 @@ func (t *Tally) SeeValue(data []byte) {
 	}
 }
 
-// NameMisses warns of the selectors without a hit, of each at most once. Call it when all candidates were seen.
+// WarnUnmatched warns once about each selector that has not matched. Call it after all candidates have been
+// checked.
 func (t *Tally) NameMisses() {
 	for _, s := range t.selectors() {
 		if !s.hit.Load() {

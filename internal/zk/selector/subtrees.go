@@ -9,20 +9,21 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// list matches several paths in one word, as other programs take them.
+// pathListSyntax matches an argument that contains several paths, in list syntaxes that other programs
+// accept.
 var list = lazyregexp.New(`[,;| ]/|\{.*,.*\}`)
 
-// subtrees is a pattern for subtrees to leave alone.
+// subtreePattern is a selector for subtrees to exclude.
 type subtrees struct {
 	*Selector
 
 	flag, text string
 	pattern    *pattern.Path
-	spellings  []string // text, and what stands for it in another tree
+	spellings  []string // text, and its equivalents rebased from another tree
 }
 
-// AddSubtrees adds the value of a flag that names subtrees. nothing ends its warning, as in "no znode". A malformed
-// pattern is left out.
+// AddSubtrees registers the subtree pattern text, given with flag. The nothing argument, such as "no znode",
+// completes the warning "FLAG TEXT matches ...". Malformed patterns are ignored.
 func (t *Tally) AddSubtrees(flag, text, nothing string) {
 	p, err := pattern.Subtrees(text)
 	if err != nil {
@@ -47,7 +48,7 @@ func (t *Tally) patterns() []*subtrees {
 	return slices.Clip(t.subtrees)
 }
 
-// HitPattern records a match of a pattern, in one of its spellings.
+// HitPattern records a match for a pattern, identified by its original or rebased text.
 func (t *Tally) HitPattern(spelling string) {
 	if t == nil {
 		return
@@ -61,13 +62,13 @@ func (t *Tally) HitPattern(spelling string) {
 	}
 }
 
-// HasPendingPatterns reports whether a pattern that can match has no hit yet.
+// HasPendingPatterns reports whether any subtree pattern has neither matched nor been warned about.
 func (t *Tally) HasPendingPatterns() bool {
 	return slices.ContainsFunc(t.patterns(), func(s *subtrees) bool { return s.isPending() })
 }
 
-// CheckReach names the patterns that can match nothing in the trees at root and others, and those that leave
-// nothing of the first.
+// CheckReach warns about patterns that exclude all of root, and about patterns that cannot match anything
+// below root or others.
 func (t *Tally) CheckReach(root string, others ...string) {
 	roots := slices.Compact(append([]string{root}, others...))
 	for _, s := range t.patterns() {
@@ -81,7 +82,9 @@ func (t *Tally) CheckReach(root string, others ...string) {
 	}
 }
 
-// wholePath guesses what a pattern outside root was meant to be. One that has root in it begins with a chroot.
+// suggestFullPath guesses the intended form of a pattern that lies outside root. If the pattern contains
+// root, the text before that is assumed to be a chroot. Otherwise the pattern is assumed to be relative to
+// root.
 func wholePath(root, text string) string {
 	if at := strings.Index(text, pattern.Escape(root)+"/"); at > 0 {
 		return text[at:]
@@ -89,8 +92,9 @@ func wholePath(root, text string) string {
 	return pattern.Below(root, text)
 }
 
-// ForBothTrees returns patterns for the tree at root that also cover what the given ones do in the tree at other.
-// A pattern that covers all of other does not count there: /**/tmp is not meant for the whole copy at /tmp/app.
+// ForBothTrees returns patterns plus their equivalents rebased from other to root, so that the user can write
+// a pattern for either tree. A pattern that covers all of other is not rebased: /**/tmp is not meant to
+// exclude a whole copy stored at /tmp/app.
 func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	both := slices.Clone(patterns)
 	for _, text := range patterns {
@@ -110,14 +114,16 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	return both
 }
 
-// Misspelt is a pattern without a hit, as it would be read from the root of a tree, the way git and rsync read theirs.
+// Misspelt pairs an unmatched pattern with its probable meaning: the same pattern relative to the tree's
+// root, as git and rsync would interpret it.
 type Misspelt struct {
 	Flag, Given, Meant string
 
-	*pattern.Path // of Meant
+	*pattern.Path // Meant, parsed
 }
 
-// FromRoot returns the patterns without a hit, read from root, or without the chroot if they begin with it.
+// FromRoot suggests a correction for each unmatched pattern. It strips a leading chroot if there is one, and
+// otherwise interprets the pattern relative to root.
 func (t *Tally) FromRoot(root, chroot string) (all []Misspelt) {
 	for _, s := range t.patterns() {
 		meant := pattern.Below(root, s.text)

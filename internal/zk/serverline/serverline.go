@@ -22,12 +22,12 @@ const Prefix = "server."
 var (
 	// ErrForm means that a value has too few or too many parts.
 	ErrForm = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
-	// ErrPortRange means that a port is a number outside 0 to 65535. Apache ZooKeeper answers this
-	// with another code than other mistakes.
+	// ErrPortRange means that a port is outside 0 to 65535. Apache ZooKeeper returns a different error code
+	// for this than for other syntax errors.
 	ErrPortRange = errors.New("port out of range")
 )
 
-// Server is the value of a line.
+// Server is the parsed value of a server.ID line.
 type Server struct {
 	Peers          []Peer   // at least one, all with the same role
 	Client, Secure *Address // nil if the line has none
@@ -47,7 +47,7 @@ type Address struct {
 	Port    int
 }
 
-// Parse checks the value of a line.
+// Parse parses and validates the part of a server line after the "=".
 func Parse(value string) (Server, error) {
 	var s Server
 	peers, clients, _ := strings.Cut(value, ";")
@@ -147,11 +147,11 @@ type Line struct {
 	ID       int64
 	Peer     string // without the role
 	Observer bool
-	Client   string // all after the first semicolon
+	Client   string // everything after the first semicolon
 }
 
-// Split returns the servers and the version in /zookeeper/config. It checks no address, so that
-// the text of any kind of server can be shown.
+// Split returns the servers and the version from the content of /zookeeper/config. It does not validate
+// addresses, so it works for any server implementation.
 func Split(config string) (servers []Line, version string) {
 	for line := range strings.Lines(config) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
@@ -170,7 +170,7 @@ func Split(config string) (servers []Line, version string) {
 	return servers, version
 }
 
-// Clients returns the version of a configuration, and where its servers have their clients, separated by commas.
+// Clients returns a configuration's version and its comma-separated client addresses.
 func Clients(config string) (version, addresses string) {
 	servers, version := Split(config)
 	var all []string

@@ -8,12 +8,12 @@ import (
 // Srvr is a server's answer to the four-letter word srvr, with its values as text.
 type Srvr struct {
 	Version string            // without the date of the build
-	Mode    string            // "" if the server does not serve
+	Mode    string            // "" if the server is not serving requests
 	Zxid    string            // hexadecimal, after 0x; decimal on old releases of ClickHouse Keeper
 	Lines   map[string]string // all values, by their labels
 }
 
-// ParseSrvr reads an answer. It ignores a last line that was cut off.
+// ParseSrvr parses a srvr response. It ignores a truncated last line.
 func ParseSrvr(text string) Srvr {
 	lines := make(map[string]string)
 	for line := range strings.Lines(text) {

@@ -8,21 +8,21 @@ import (
 	"time"
 )
 
-// State says whether a loop has a session.
+// State is the connection state of a [Loop].
 type State int
 
 // The states of a loop.
 const (
-	Connected State = iota // it has opened a session
-	Lost                   // the session has ended, and it opens a new one
-	NoServer               // no server opens a session, and it keeps trying
+	Connected State = iota // a session is open
+	Lost                   // the session was lost and is being replaced
+	NoServer               // no server is available; the loop keeps retrying
 )
 
-// Change is a new state of a loop.
+// Change describes a state transition of a [Loop].
 type Change struct {
 	State State
 	Why   error // nil for Connected
-	First bool  // it is about the first session of the loop
+	First bool  // the change concerns the loop's first session
 }
 
 // String describes the change for the user.
@@ -46,22 +46,24 @@ func (c Change) String() string {
 }
 
 const (
-	// maxReasons limits the reports of new reasons in one outage: a reason may differ each time, for example in a port.
+	// maxReasons limits how many distinct errors are reported immediately during one outage. The text may
+	// differ on every attempt, for example in a port number.
 	maxReasons = 5
-	// The intervals at which an outage is reported again double from the first to the last.
+	// The interval between outage reminders doubles from firstReminder up to lastReminder.
 	firstReminder, lastReminder = 15 * time.Second, time.Hour
 )
 
-// Outage paces the reports of a time without a server. The zero value is ready, for several goroutines.
+// Outage rate-limits messages about a server outage. The zero value is ready to use, and it is safe for
+// concurrent use.
 type Outage struct {
 	mu         sync.Mutex
-	reasons    []string // those that were reported
+	reasons    []string // errors already reported
 	reportedAt time.Time
 	interval   time.Duration
 }
 
-// IsDue reports whether to tell the user why there is no server: for a new reason, and at growing intervals. nil
-// ends the outage.
+// IsDue reports whether the connection error why should be shown to the user. A new error is shown
+// immediately, and a repeated one at growing intervals. Passing nil marks the end of the outage.
 func (o *Outage) IsDue(why error) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -1,5 +1,6 @@
-// Package session has the loop that continues with a new ZooKeeper session when one is lost.
-// Waiters, workers, candidates and watches all use it.
+// Package session provides [Loop], which replaces a lost ZooKeeper session and restarts the work on the new
+// one. Lock waiters, workers, election candidates and watches all use it. The package also defines internal
+// context options for package ops.
 package session
 
 import (
@@ -16,10 +17,11 @@ var (
 	ErrExpired  = errors.New("session expired")
 )
 
-// ErrCutAtWrite ends the repetitions of a write at which the connection is lost each time.
+// ErrCutAtWrite stops the retries of a write that loses the connection on every attempt.
 var ErrCutAtWrite = fmt.Errorf("%w for this write", ErrNoServer)
 
-// Conn is what the loop needs of a session. C is *ops.Conn, which this package may not import.
+// Conn is the session interface that Loop needs. C is *ops.Conn, which cannot be named here without an import
+// cycle.
 type Conn[C any] interface {
 	comparable
 	Err() error
@@ -27,20 +29,21 @@ type Conn[C any] interface {
 	EndPrevious(ctx context.Context, previous C) error
 }
 
-// Loop has one session at a time. Only one goroutine may use it.
+// Loop maintains one session at a time, and replaces it when it is lost. It is not safe for concurrent use.
 type Loop[C Conn[C]] struct {
-	// Dial opens a session. If it waits for servers by itself, it calls waiting with the reason. So may the
-	// session, while it has no connection, and then with nil.
-	// The loop returns the error of the first call, because the settings may be wrong. Once it has
-	// had a session, it calls Dial again after every ErrNoServer.
+	// Dial opens a session. While Dial waits for a server, it calls waiting with the reason. The session may
+	// later call waiting too while it is disconnected, and then with nil when it reconnects.
+	//
+	// An error from the first Dial is returned to the caller, because the settings may be wrong. Once the
+	// loop has had a session, it retries Dial after ErrNoServer.
 	Dial func(ctx context.Context, waiting func(why error)) (C, error)
-	// IsLost reports whether work that has failed with err needs a new session. If it is nil, only
-	// ErrExpired does.
+	// IsLost reports whether work that failed with err needs a new session. By default, only ErrExpired does.
 	IsLost func(conn C, err error) bool
-	// OnChange, if set, is called when the state changes, and as [Outage] says for NoServer. It may be
-	// called from another goroutine while Dial runs.
+	// OnChange, if set, is called when the state changes. NoServer is repeated at the rate that [Outage]
+	// allows. OnChange may be called from another goroutine while Dial runs.
 	OnChange func(Change)
-	// HoldsNothing says that the sessions create no ephemeral znodes, so a lost one is left to expire.
+	// HoldsNothing indicates that the sessions create no ephemeral znodes, so a lost session can be left to
+	// expire.
 	HoldsNothing bool
 
 	current  C
@@ -55,8 +58,8 @@ func (l *Loop[C]) Borrow(conn C) { l.current, l.borrowed = conn, true }
 // Current returns the session on which Run has succeeded.
 func (l *Loop[C]) Current() C { return l.current }
 
-// Run calls work with the current session, and again with a new one each time that one is lost. The last
-// session stays open until Close.
+// Run calls work with the current session. Whenever work fails because the session was lost, Run calls it
+// again with a new session. The last session stays open until Close.
 func (l *Loop[C]) Run(ctx context.Context, work func(C) error) error {
 	var pauses await.Backoff
 	for {
@@ -82,7 +85,8 @@ func (l *Loop[C]) isLost(conn C, err error) bool {
 	return errors.Is(err, ErrExpired)
 }
 
-// Conn returns the current session, or a new one if that has ended. If ctx ends first, the error is its cause.
+// Conn returns the current session, opening a new one if necessary. If ctx is cancelled first, Conn returns
+// the context's cause.
 func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 	var none C
 	if l.current != none {
@@ -122,12 +126,12 @@ func (l *Loop[C]) Conn(ctx context.Context) (C, error) {
 	}
 }
 
-// endPrevious ends the last session. If that was given up during an outage, it would keep its locks
-// for a whole timeout after the servers are back.
+// endPrevious closes the previous session on the servers. A session abandoned during an outage would
+// otherwise keep its locks for a full session timeout after the servers recover.
 func (l *Loop[C]) endPrevious(ctx context.Context) {
 	var none C
 	if l.previous != none && !l.HoldsNothing {
-		_ = l.current.EndPrevious(ctx, l.previous) // otherwise it expires
+		_ = l.current.EndPrevious(ctx, l.previous) // on failure, the session expires by itself
 	}
 }
 
@@ -151,5 +155,3 @@ func (l *Loop[C]) report(c Change) {
 		l.OnChange(c)
 	}
 }
-
-// sleep returns false if ctx ends before d has passed.

@@ -9,8 +9,8 @@ import (
 // two seconds, unless configured otherwise.
 const safeSessionTimeout = 10 * time.Second
 
-// WhyShort says why a session is too short for a lock, or returns "". wanted is the timeout that the
-// client has asked for, or 0, and granted that of the servers.
+// TimeoutWarning returns a warning if the session timeout is below the servers' minimum or too short for a
+// lock, and otherwise "". wanted is the requested timeout, or 0. granted is the negotiated timeout.
 func WhyShort(wanted, granted time.Duration) string {
 	switch {
 	case wanted > 0 && granted > wanted:

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// The simulator of the recipes replaces the network and the clock of the machine, which testing/synctest does not
-// simulate. It sets both before it opens a session; in the program they are nil.
+// These hooks let the recipe simulator replace the network and the system clock, which testing/synctest does
+// not simulate. The simulator sets both before opening a session. In production they are nil.
 var (
 	SimulatedDial  func(ctx context.Context, addr string) (net.Conn, error)
 	SimulatedAwake func() time.Duration

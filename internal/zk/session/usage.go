@@ -2,8 +2,8 @@ package session
 
 import "context"
 
-// usage says who depends on the session under a context. Each value needs the one before it, so that the program and
-// the command must both agree before a session is given up.
+// usage is a context value that indicates how long the session is needed. Each level takes effect only on top
+// of the previous one, so both the program and the command must opt in before a session is discarded.
 type usage int
 
 const (
@@ -20,7 +20,8 @@ func usageOf(ctx context.Context) usage {
 	return u
 }
 
-// advance marks ctx with to if it has at least the mark before that.
+// advance sets the usage level of ctx to the given level, provided that ctx already has at least the
+// preceding level.
 func advance(ctx context.Context, to usage) context.Context {
 	if usageOf(ctx) < to-1 {
 		return ctx
@@ -28,19 +29,21 @@ func advance(ctx context.Context, to usage) context.Context {
 	return context.WithValue(ctx, usageKey{}, to)
 }
 
-// OwnedByProgram says that the sessions under ctx end with the program: no caller in Go keeps one.
+// OwnedByProgram marks the sessions used with ctx as owned by the zooctl process, rather than by a Go caller
+// that may keep using them.
 func OwnedByProgram(ctx context.Context) context.Context { return advance(ctx, ownedByProgram) }
 
-// Disposable says that the session serves only the work under ctx, if the program owns it. If the session ends, the
-// next request gets a new one, once. So the work must need neither ephemeral znodes nor watches.
+// OneShot marks the session as needed only for the work done with ctx. It has no effect without
+// [OwnedByProgram]. If the session is closed early or expires, the next request opens a new one, at most
+// once. The work must therefore not rely on ephemeral znodes or watches.
 func Disposable(ctx context.Context) context.Context { return advance(ctx, disposable) }
 
-// IsDisposable reports whether [Disposable] has had an effect.
+// IsOneShot reports whether [OneShot] is in effect.
 func IsDisposable(ctx context.Context) bool { return usageOf(ctx) >= disposable }
 
-// LastRead saves a round trip: the close of a disposable session travels behind the first read under ctx. There is no
-// such mark for a write, which a server may refuse while it carries out the close.
+// LastRead saves a round trip by pipelining the close of a one-shot session after the first read with ctx.
+// There is no equivalent for writes, because a server may reject the write and still execute the close.
 func LastRead(ctx context.Context) context.Context { return advance(ctx, endsAtRead) }
 
-// IsLastRead reports whether [LastRead] has had an effect.
+// IsLastRead reports whether [LastRead] is in effect.
 func IsLastRead(ctx context.Context) bool { return usageOf(ctx) == endsAtRead }

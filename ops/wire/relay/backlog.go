@@ -6,17 +6,18 @@ import (
 )
 
 const (
-	// maxBacklog is where a link stops reading its client. A server goes on accepting requests while their replies are
-	// delayed or not read, and a handler may keep a copy of each until then.
+	// maxBacklog is the size of unanswered requests at which a link stops reading from its client. This
+	// backpressure is needed because a server keeps accepting requests while replies are delayed or unread,
+	// and a handler may hold a copy of each request.
 	maxBacklog = 32 << 20
-	// pendingBytes is about what a handler remembers of a request, besides the contents of its frame.
+	// pendingBytes is a handler's estimated memory overhead per request, in addition to the frame.
 	pendingBytes = 512
 )
 
-// backlog measures the requests of a link that wait for their replies.
+// backlog tracks the total size of a link's unanswered requests.
 type backlog struct {
 	bytes  atomic.Int64
-	shrunk chan struct{} // it has fallen below maxBacklog
+	shrunk chan struct{} // signalled when bytes drops below maxBacklog
 }
 
 func newBacklog() *backlog { return &backlog{shrunk: make(chan struct{}, 1)} }
@@ -33,7 +34,7 @@ func (b *backlog) remove(frameSize int) {
 	}
 }
 
-// awaitRoom calls flush before it waits.
+// awaitRoom blocks while the backlog is full. It calls flush before blocking.
 func (b *backlog) awaitRoom(ctx context.Context, flush func() error) {
 	for b.bytes.Load() >= maxBacklog && ctx.Err() == nil && flush() == nil {
 		select {

@@ -16,14 +16,14 @@ import (
 
 const (
 	maxReply   = 1 << 30  // the list of a million children takes some tens of megabytes
-	bufferSize = 32 << 10 // of each socket, in each direction
-	keptBuffer = 1 << 20  // a connection does not keep the memory of a longer frame
+	bufferSize = 32 << 10 // per socket and direction
+	keptBuffer = 1 << 20  // larger frame buffers are not reused
 )
 
 // ErrTLSClient is the reason of a [FrameError] when a client begins a TLS handshake.
 var ErrTLSClient = errors.New("it is a TLS handshake")
 
-// forwarder moves the frames of one link.
+// forwarder copies frames in both directions for one link.
 type forwarder[T any] struct {
 	link       *Link
 	handler    Handler[T]
@@ -34,18 +34,18 @@ type forwarder[T any] struct {
 	toClient, toServer     *bufio.Writer
 
 	mu      sync.Mutex
-	pending []pending[T] // oldest first; several pings or logins may have the same xid
+	pending []pending[T] // oldest first; pings and auth requests share fixed xids
 	backlog *backlog
 }
 
 type pending[T any] struct {
 	xid    int32
-	size   int // of the frame
+	size   int // frame size in bytes
 	answer *Answer
 	state  T
 }
 
-// serve returns when the link has ended.
+// serve relays a link until it is closed.
 func serve[T any](link *Link, cfg Config[T]) {
 	handler := cfg.Accept(link)
 	if handler == nil {
@@ -100,8 +100,9 @@ func buffered(conn net.Conn) (*bufio.Reader, *bufio.Writer) {
 	return bufio.NewReaderSize(stream, bufferSize), bufio.NewWriterSize(stream, bufferSize)
 }
 
-// forwardWord returns when the server has answered a four-letter word. A client that has closed its side may still
-// read, as nc does, or may be a probe that has given up on a server that hangs.
+// forwardWord relays a four-letter word and its response. EOF from the client is ambiguous: it may have
+// half-closed the connection and still be reading, as nc does, or it may be a health probe that gave up on a
+// hung server. So if f.linger is set, the server gets that long to start responding.
 func (f *forwarder[T]) forwardWord(server net.Conn) error {
 	var replying sync.WaitGroup
 	defer replying.Wait()
@@ -120,7 +121,7 @@ func (f *forwarder[T]) forwardWord(server net.Conn) error {
 	return ErrClientClosed
 }
 
-// forwardRequests returns why the link must end.
+// forwardRequests copies frames from the client to the server. It returns the reason for closing the link.
 func (f *forwarder[T]) forwardRequests() error {
 	defer f.toServer.Flush() //nolint:errcheck // the link ends anyway
 	var buf []byte
@@ -184,12 +185,12 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 	return context.Cause(f.link.ctx)
 }
 
-// forwardReplies returns why the link must end.
+// forwardReplies copies frames from the server to the client. It returns the reason for closing the link.
 func (f *forwarder[T]) forwardReplies() error {
 	defer f.toClient.Flush() //nolint:errcheck // the link ends anyway
 	var (
 		buf      []byte
-		answered int64 // since the last flush
+		answered int64 // replies since the last flush
 		r        Reply
 	)
 	for first := true; ; first = false {
@@ -238,7 +239,8 @@ func (f *forwarder[T]) forwardReplies() error {
 	}
 }
 
-// removePending finds the request of a reply. That is the oldest, but for a login, which Apache answers at once.
+// removePending removes and returns the request with the given xid. This is normally the oldest request, but
+// Apache ZooKeeper answers authentication requests out of order.
 func (f *forwarder[T]) removePending(xid int32) (request pending[T], found bool) {
 	if xid == wire.XidNotification {
 		return request, false
@@ -256,8 +258,8 @@ func (f *forwarder[T]) removePending(xid int32) (request pending[T], found bool)
 	return request, true
 }
 
-// hasFrame reports whether the next frame can be read without waiting. Frames that have come together leave
-// together, in one system call.
+// hasFrame reports whether a complete frame is buffered. Callers delay flushing while it is true, so that
+// frames that arrived together are sent in one system call.
 func hasFrame(r *bufio.Reader) bool {
 	if r.Buffered() < 4 {
 		return false
@@ -274,7 +276,7 @@ func readFrame(r io.Reader, limit int, buf *[]byte) ([]byte, error) {
 	return frame, err
 }
 
-// writeFrame leaves errors to the next flush. header may be nil.
+// writeFrame buffers a frame. The next flush reports any error. header may be nil.
 func writeFrame(w *bufio.Writer, header wire.Record, body []byte) {
 	start := append(w.AvailableBuffer(), 0, 0, 0, 0)
 	if header != nil {

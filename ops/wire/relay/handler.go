@@ -6,20 +6,21 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Handler decides about the frames of one connection. Request and Reply run in two goroutines. While one of them
-// blocks, the later frames of its direction wait.
+// Handler inspects and controls the frames of one connection. Request and Reply run on separate goroutines.
+// Blocking in either one delays later frames in that direction.
 type Handler[T any] interface {
-	// Word gets a four-letter word. The server answers it unless the handler does.
+	// Word is called for a four-letter word. If answered is false, the word is forwarded to the server.
 	Word(word string) (text string, answered bool)
-	// Request gets each frame of the client.
+	// Request is called for each frame from the client.
 	Request(Request) (Fate, T)
-	// Reply gets each frame of the server, with the T of its request. For a watch event that is the zero value.
+	// Reply is called for each frame from the server, with the T that Request returned. For a watch event, T
+	// is the zero value.
 	Reply(*Reply, T) Action
-	// End is the last call. It gets the requests that were passed on and not answered.
+	// End is called last, with the state of the requests that were forwarded but never answered.
 	End(cause error, unanswered []T)
 }
 
-// Request is a frame of a client. The connect request has the operation [wire.OpCreateSession].
+// Request is a frame from a client. For the connect request, Op is [wire.OpCreateSession].
 type Request struct {
 	wire.RequestHeader
 	Frame
@@ -31,11 +32,11 @@ type Reply struct {
 	Frame
 }
 
-// Frame is what requests and replies have in common.
+// Frame holds the fields common to requests and replies.
 type Frame struct {
 	Body     []byte // after the header; valid until the handler returns
-	Size     int    // of the whole frame, in bytes
-	Followed bool   // more bytes have come in one piece with it
+	Size     int    // size of the whole frame in bytes
+	Followed bool   // more data is already buffered after this frame
 
 	out *bufio.Writer
 }
@@ -43,40 +44,42 @@ type Frame struct {
 // SetBody replaces the body of a reply.
 func (r *Reply) SetBody(body []byte) { r.Body, r.Size = body, r.Size-len(r.Body)+len(body) }
 
-// Flush sends the earlier frames of the same direction. A handler calls it before it blocks.
+// Flush sends earlier frames that are still buffered in the same direction. A handler must call it before
+// blocking.
 func (f *Frame) Flush() { _ = f.out.Flush() } // the writer keeps the error for the next frame
 
-// Action is what happens to a frame.
+// Action tells the relay how to handle a frame.
 type Action int
 
 // The actions.
 const (
 	Pass Action = iota
-	Drop        // the other side does not get the frame
-	Cut         // likewise, and the connection is closed
+	Drop        // discard the frame
+	Cut         // discard the frame and close the connection
 )
 
-// Fate is what happens to a request. The zero value passes it on.
+// Fate is a handler's decision about a request. The zero value forwards it unchanged.
 type Fate struct {
 	Action  Action
-	Instead *Substitute // the server gets this in place of the request
-	Answer  *Answer     // the client gets this, in the order of its requests; the server does not get the request
+	Instead *Substitute // if set, sent to the server in place of the request
+	Answer  *Answer     // if set, sent to the client in request order; the request is not forwarded
 }
 
-// Substitute is a request that takes the place and the xid of another.
+// Substitute is a replacement request. It is sent with the original xid.
 type Substitute struct {
 	Op   wire.Op
 	Body wire.Record // or nil
 }
 
-// Answer is a reply that no server has given. The answer to a connect request is only its body, and ends the connection.
+// Answer is a synthetic reply. For a connect request, only Body is sent, and the connection is then closed.
 type Answer struct {
 	Code wire.Code
 	Body wire.Record // or nil
 }
 
-// placeholder goes to the server for a request with an [Answer]. Its reply marks the place of the answer among the
-// replies and events, and has a zxid that the client can present to the next server.
+// noopRequest is sent to the server in place of a request that has an [Answer]. Its reply determines the
+// answer's position among the other replies and events, and supplies a valid zxid that the client can present
+// when it reconnects.
 var placeholder = &Substitute{wire.OpExists, &wire.PathWatchRequest{Path: "/"}}
 
 func encode(r wire.Record) []byte {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// The usual causes of the end of a connection. Others are a [*DialError] and a [*FrameError].
+// The usual reasons why a link is closed. Others are [*DialError] and [*FrameError].
 var (
 	ErrClientClosed = errors.New("closed by the client")
 	ErrServerClosed = errors.New("closed by the server")
@@ -22,7 +22,7 @@ type DialError struct{ Err error }
 func (e *DialError) Error() string { return e.Err.Error() }
 func (e *DialError) Unwrap() error { return e.Err }
 
-// FrameError says that one side has sent what is no frame of ZooKeeper.
+// FrameError means that the client or the server sent an invalid ZooKeeper frame.
 type FrameError struct {
 	FromServer bool
 	Err        error
@@ -37,19 +37,19 @@ func (e *FrameError) Error() string {
 
 func (e *FrameError) Unwrap() error { return e.Err }
 
-// Link is the connection of one client, with its connection to the server.
+// Link pairs a client's connection with the corresponding server connection.
 type Link struct {
 	client net.Conn
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	present context.Context // ends with ctx, or when the client closes its connection
+	present context.Context // cancelled with ctx, or when the client disconnects
 	leave   context.CancelFunc
 
 	server      atomic.Pointer[net.Conn]
 	silentUntil atomic.Pointer[time.Time]
-	undelivered atomic.Int64  // requests whose replies have not left for the client
-	delivered   chan struct{} // undelivered has become 0
+	undelivered atomic.Int64  // requests whose replies have not been sent to the client
+	delivered   chan struct{} // signalled when undelivered reaches 0
 }
 
 func newLink(client net.Conn) *Link {
@@ -62,11 +62,12 @@ func newLink(client net.Conn) *Link {
 // Client is the address of the client.
 func (l *Link) Client() string { return l.client.RemoteAddr().String() }
 
-// Silence lets nothing pass before a time, in either direction, not even the end of the connection. It also holds
-// the request whose handler calls it.
+// Silence holds back all traffic in both directions, including a connection close, until the given time. If
+// it is called from [Handler.Request], it also holds back that request.
 func (l *Link) Silence(until time.Time) { l.silentUntil.Store(&until) }
 
-// Sleep returns true at a time, or false when the client has left or the connection has ended before.
+// Sleep waits until the given time and returns true. It returns false early if the client disconnects or the
+// link is closed.
 func (l *Link) Sleep(until time.Time) bool { return sleep(l.present, until) }
 
 func sleep(ctx context.Context, until time.Time) bool {
@@ -102,7 +103,7 @@ func (l *Link) countDelivered(replies int64) {
 	}
 }
 
-// awaitEndOfSilence calls flush before it waits.
+// awaitEndOfSilence blocks while the link is silenced. It calls flush before blocking.
 func (l *Link) awaitEndOfSilence(flush func() error) {
 	if until := l.silentUntil.Load(); until != nil && time.Now().Before(*until) {
 		_ = flush() // the writer keeps the error for the next frame
@@ -110,7 +111,7 @@ func (l *Link) awaitEndOfSilence(flush func() error) {
 	}
 }
 
-// attach makes a connection to the server end with the link.
+// attach registers the server connection, so that it is closed with the link.
 func (l *Link) attach(server net.Conn) {
 	l.server.Store(&server)
 	if l.ctx.Err() != nil {
@@ -118,7 +119,7 @@ func (l *Link) attach(server net.Conn) {
 	}
 }
 
-// end closes both connections. The first cause counts.
+// end closes both connections. Only the first cause is recorded.
 func (l *Link) end(cause error) {
 	l.cancel(cause)
 	_ = l.client.Close()

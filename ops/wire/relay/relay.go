@@ -1,7 +1,8 @@
-// Package relay passes the connections of ZooKeeper clients on to one server, frame by frame. A [Handler] sees each
-// frame and decides its fate. The relay changes no byte by itself, and needs to know no operation.
+// Package relay is a frame-level proxy between ZooKeeper clients and one server. [Start] runs it, and a
+// [Handler] can forward, alter or drop each frame. The relay itself changes nothing and does not need to
+// understand the operations. 'zooctl proxy' and the test proxies are built on it.
 //
-// 'zooctl proxy' and the proxies of the tests are handlers.
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package relay
 
 import (
@@ -20,13 +21,13 @@ const DefaultMaxRequest = 64 << 20
 // acceptPause is the wait after a failed accept, as when file descriptors have run out.
 const acceptPause = 50 * time.Millisecond
 
-// Config describes a relay. T is what a handler remembers of a request until its reply.
+// Config configures a relay. T is the per-request state that a handler keeps until the reply arrives.
 type Config[T any] struct {
 	// Dial connects to the server.
 	Dial func(context.Context) (net.Conn, error)
 	// Accept returns the handler of a new connection, or nil to close it.
 	Accept func(*Link) Handler[T]
-	// MaxRequest is the longest frame of a client, in bytes, if that is above DefaultMaxRequest.
+	// MaxRequest raises the limit on client frames, in bytes. Values below DefaultMaxRequest are ignored.
 	MaxRequest int
 	// Linger is how long the handler may still get replies after the client has closed its connection.
 	Linger time.Duration
@@ -77,22 +78,22 @@ func Start[T any](listener net.Listener, cfg Config[T]) *Relay {
 // Addr is the address for clients.
 func (r *Relay) Addr() string { return r.listener.Addr().String() }
 
-// Links returns the present connections.
+// Links returns the current connections.
 func (r *Relay) Links() []*Link {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Collect(maps.Keys(r.links))
 }
 
-// Sever closes the present connections.
+// Sever closes the current connections.
 func (r *Relay) Sever() {
 	for _, link := range r.Links() {
 		link.end(ErrSevered)
 	}
 }
 
-// Close stops listening, gives the connections some time to end by themselves, and severs the rest. It returns
-// when all handlers have ended.
+// Close stops listening, waits up to grace for connections to finish, and closes the rest. It returns after
+// all handlers have returned.
 func (r *Relay) Close(grace time.Duration) {
 	_ = r.listener.Close()
 	r.accepting.Wait()

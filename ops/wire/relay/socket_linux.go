@@ -9,24 +9,25 @@ import (
 	"unsafe"
 )
 
-// socket reads and writes a TCP connection without telling Go's scheduler of each system call. The calls never
-// block, but a relay makes little else, and the scheduler would wake its monitor and hand threads over for them: a
-// quarter of the relay's processor time. The race detector needs the ordinary calls, by which it orders goroutines.
+// socket reads and writes a TCP connection with raw system calls, bypassing the Go scheduler. This is safe
+// because the calls never block. With ordinary calls, waking sysmon and handing off threads takes a quarter
+// of the relay's CPU time. Race builds use the ordinary calls, because the race detector derives goroutine
+// ordering from them.
 type socket struct {
 	raw           syscall.RawConn
 	reads, writes transfer
 }
 
-// transfer is the system call of one direction.
+// transfer holds the system call state for one direction.
 type transfer struct {
 	call    uintptr
 	buf     []byte
 	done    int
 	errno   syscall.Errno
-	attempt func(fd uintptr) bool // allocated once
+	attempt func(fd uintptr) bool // the try method value, cached to avoid allocations
 }
 
-// streamOf returns the fastest way to the bytes of a connection. One goroutine may read while another writes.
+// streamOf returns the fastest available io.ReadWriter for conn. One goroutine may read while another writes.
 func streamOf(conn net.Conn) io.ReadWriter {
 	tcp, ok := conn.(*net.TCPConn)
 	if !ok {
@@ -52,7 +53,8 @@ func (t *transfer) try(fd uintptr) bool {
 	}
 }
 
-// run moves some bytes of buf, which is not empty. whenReady is the Read or Write of the socket.
+// run performs one read or write with buf, which must not be empty. whenReady is the RawConn's Read or Write
+// method.
 func (t *transfer) run(whenReady func(func(uintptr) bool) error, buf []byte) (int, error) {
 	t.buf = buf
 	err := whenReady(t.attempt)

@@ -15,9 +15,13 @@ import (
 	"time"
 )
 
-// Certificates writes PEM files into a new folder, which it returns: ca.pem, and with a key each
-// server.pem for 127.0.0.1 and localhost, named.pem, which has only the common name "ensemble", and
-// client.pem.
+// Certificates writes these PEM files to a temporary directory and returns its path. All except ca.pem
+// include a private key.
+//
+//   - ca.pem: the issuer of the other certificates
+//   - server.pem: for 127.0.0.1 and localhost
+//   - named.pem: has only the common name "ensemble"
+//   - client.pem: a client certificate
 func Certificates(t testing.TB) (dir string) {
 	t.Helper()
 	dir = t.TempDir()

@@ -1,6 +1,8 @@
-// Package wiretest has a ZooKeeper client for the tests of servers. It sends the frames
-// that it is told to send, shows every frame that comes, and does nothing by itself: it
-// does not ping, does not reconnect, and hides nothing.
+// Package wiretest provides protocol-level test helpers. [Client] is a raw ZooKeeper client that sends only
+// the frames it is given and exposes every frame it receives; it never pings or reconnects. [Proxy] counts
+// requests and injects network faults.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package wiretest
 
 import (
@@ -15,10 +17,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Patience limits every wait, and the life of a client after its last request. Only a failing test reaches it.
+// Patience is the timeout for every wait, and for a client's connection after its last request. Only a
+// failing test reaches it.
 const Patience = 2 * time.Minute
 
-// Reply is one frame from a server, its header taken off.
+// Reply is one frame from a server, split into header and body.
 type Reply struct {
 	wire.ReplyHeader
 	Body []byte
@@ -30,7 +33,7 @@ type Client struct {
 	br   *bufio.Reader
 	xid  int32
 	Conn net.Conn
-	Resp wire.ConnectResponse // what the server said to Hello
+	Resp wire.ConnectResponse // the server's response to Hello
 }
 
 // Dial connects to a server without a handshake.
@@ -125,7 +128,7 @@ func (c *Client) TryRecv() (Reply, error) {
 	return r, d.Err()
 }
 
-// Recv is TryRecv that fails the test on an error.
+// Recv is like TryRecv, but fails the test on an error.
 func (c *Client) Recv() Reply {
 	c.t.Helper()
 	r, err := c.TryRecv()
@@ -146,7 +149,7 @@ func (c *Client) Call(op wire.Op, r wire.Record) Reply {
 	return got
 }
 
-// Must is a Call that the server must not refuse.
+// Must is like Call, but fails the test if the server returns an error code.
 func (c *Client) Must(op wire.Op, r wire.Record) Reply {
 	c.t.Helper()
 	got := c.Call(op, r)
@@ -172,7 +175,7 @@ func (c *Client) Event() wire.WatcherEvent {
 	return e
 }
 
-// Closed waits for the server to end the connection.
+// Closed waits for the server to close the connection.
 func (c *Client) Closed() {
 	c.t.Helper()
 	for {
@@ -186,9 +189,8 @@ func (c *Client) Closed() {
 	}
 }
 
-// Word sends a four-letter word and returns all that comes. It gives up early enough for the
-// caller to ask again: Apache ZooKeeper 3.8 never answers a word that comes at the wrong moment
-// of its start.
+// Word sends a four-letter word and returns the response. Its timeout is short enough for the caller to
+// retry, because Apache ZooKeeper 3.8 may never answer a word that arrives during startup.
 func Word(addr, w string) (string, error) {
 	nc, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -208,10 +210,10 @@ func Create(path, data string, flags int32) *wire.CreateRequest {
 	return &wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL(), Flags: flags}
 }
 
-// Read asks for a znode, ReadWatch for a watch too.
+// Read returns a read request without a watch.
 func Read(path string) *wire.PathWatchRequest { return &wire.PathWatchRequest{Path: path} }
 
-// ReadWatch asks for a znode and leaves a watch.
+// ReadWatch returns a read request that sets a watch.
 func ReadWatch(path string) *wire.PathWatchRequest {
 	return &wire.PathWatchRequest{Path: path, Watch: true}
 }

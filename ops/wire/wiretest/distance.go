@@ -7,8 +7,9 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/delayproxy"
 )
 
-// Distant returns an address at which the server at addr seems far away: it accepts connections at
-// once, and what either side sends arrives after delay. It ends with the test.
+// Distant starts a proxy that adds latency to the server at addr, and returns the proxy's address.
+// Connections are accepted immediately, but data is delayed by delay in each direction. The proxy stops when
+// the test finishes.
 func Distant(t testing.TB, addr string, delay time.Duration) string {
 	t.Helper()
 	distant, stop, err := delayproxy.Start(addr, delay)

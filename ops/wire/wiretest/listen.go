@@ -7,9 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 )
 
-// Listen returns a socket on loopback whose port can be bound again after it was closed: a
-// server that is started again wants its own. Until the test ends, no system gives the port to
-// an outgoing connection, and no other test listens there.
+// Listen returns a loopback listener whose port can be bound again after it is closed, as a restarted server
+// requires. Until the test finishes, the port is not used for outgoing connections or by other tests.
 func Listen(t testing.TB) net.Listener {
 	t.Helper()
 	return testport.Listen(t)

@@ -10,33 +10,33 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// Counts is the number of requests by operation, without pings and without the two requests with which a session
-// of package ops recognises the server.
+// Counts is the number of requests by operation. It excludes pings and the two requests that package ops
+// sends to detect the server kind.
 type Counts map[wire.Op]int
 
 // Proxy stands between clients and one server. It counts requests and injects network faults. A fault affects
 // only the current connections, unless its method says otherwise.
 type Proxy struct {
-	Addr string // for clients
+	Addr string // address for clients to connect to
 
 	relay *relay.Relay
 
 	mu     sync.Mutex
-	wake   *sync.Cond // the fields below have changed
+	wake   *sync.Cond // signalled when the fields below change
 	muted  map[*relay.Link]bool
 	counts Counts
-	held   bool                  // replies wait
+	held   bool                  // replies are being held back
 	closed bool                  // new connections are refused
-	unsent map[wire.Op]bool      // requests still to be lost
-	cut    map[wire.Op]int       // replies still to be lost
-	refuse map[wire.Op]wire.Code // the next request, which is answered here
+	unsent map[wire.Op]bool      // set by CutRequest
+	cut    map[wire.Op]int       // number of replies to drop; set by CutReply
+	refuse map[wire.Op]wire.Code // set by Refuse
 	traps  map[wire.Op]*trap
 }
 
-// trap is for one request.
+// trap holds back one request; see Catch.
 type trap struct{ caught, free chan struct{} }
 
-// NewProxy starts a Proxy for the server at addr. It ends with the test.
+// NewProxy starts a Proxy for the server at addr. It stops when the test finishes.
 func NewProxy(t testing.TB, addr string) *Proxy {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -75,25 +75,24 @@ func (p *Proxy) Peek() Counts {
 // Hold delays all replies and events until Release. Requests that arrive meanwhile are therefore pipelined.
 func (p *Proxy) Hold() { p.set(func() { p.held = true }) }
 
-// Release ends Hold.
+// Release undoes Hold.
 func (p *Proxy) Release() { p.set(func() { p.held = false }) }
 
-// Catch keeps the next request for op, and all that come after it on its connection, from
-// the server until free is called. caught is closed once it is there.
+// Catch holds back the next request for op, and all later requests on its connection, until free is called.
+// caught is closed when the request reaches the proxy.
 func (p *Proxy) Catch(op wire.Op) (caught <-chan struct{}, free func()) {
 	t := &trap{make(chan struct{}), make(chan struct{})}
 	p.set(func() { p.traps[op] = t })
 	return t.caught, sync.OnceFunc(func() { close(t.free) })
 }
 
-// CutRequest breaks the connection at the next request for op, which the server does not get.
+// CutRequest closes the connection instead of forwarding the next request for op.
 func (p *Proxy) CutRequest(op wire.Op) { p.set(func() { p.unsent[op] = true }) }
 
-// CutReply has the server act on the next request for op, loses the reply and breaks the
-// connection.
+// CutReply forwards the next request for op, and then closes the connection instead of forwarding the reply.
 func (p *Proxy) CutReply(op wire.Op) { p.set(func() { p.cut[op]++ }) }
 
-// Refuse answers the next request for op with code, unseen by the server.
+// Refuse answers the next request for op with code, without forwarding it.
 func (p *Proxy) Refuse(op wire.Op, code wire.Code) { p.set(func() { p.refuse[op] = code }) }
 
 // Mute drops everything that the server sends on the current connections.
@@ -106,7 +105,7 @@ func (p *Proxy) Mute() {
 // Close refuses new connections until Open.
 func (p *Proxy) Close() { p.set(func() { p.closed = true }) }
 
-// Open ends Close.
+// Open accepts new connections again after Close.
 func (p *Proxy) Open() { p.set(func() { p.closed = false }) }
 
 // Sever closes the current connections.
@@ -134,12 +133,12 @@ type connection struct {
 	link  *relay.Link
 }
 
-// request is what the fate of a reply depends on. The zero value stands for a watch event or a ping.
+// request is the state that determines how a reply is handled. It is zero for watch events and pings.
 type request struct {
 	op      wire.Op
 	counted bool
-	probe   bool // no fault affects it
-	refused bool // its answer is not the server's, so no fault of replies affects it
+	probe   bool // a server detection request, exempt from faults
+	refused bool // answered by the proxy, so exempt from reply faults
 }
 
 // Word leaves four-letter words without an answer.
@@ -178,7 +177,7 @@ func (c connection) Request(r relay.Request) (relay.Fate, request) {
 	return relay.Fate{}, request{op: r.Op, counted: true}
 }
 
-// isProbe reports whether a request asks for the kind of server. d is at its body.
+// isProbe reports whether a request is part of server detection. d must be positioned at the request body.
 func isProbe(op wire.Op, d wire.Decoder) bool {
 	if op != wire.OpExists {
 		return false

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// IsOld reports whether ZooKeeper 3.4 knows the operations of a request.
+// IsOld reports whether ZooKeeper 3.4 supports all operations in the request.
 func (r Request) IsOld() bool {
 	newer := func(op wire.Op) bool { return op > wire.OpMulti && (op < wire.OpAuth || op > wire.OpSASL) }
 	return !newer(r.Op) && !slices.ContainsFunc(r.Ops, func(m wire.MultiOp) bool { return newer(m.Op) })
@@ -24,7 +24,7 @@ func Keeper(multiRead bool) Rules {
 		own["/keeper/feature_flags"] = "\xc0"
 	}
 	return Rules{
-		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse { // no session is resumed
+		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse { // always open a new session instead of resuming
 			*hello = wire.ConnectRequest{Timeout: hello.Timeout, Password: make([]byte, wire.PasswordLen)}
 			return nil
 		},
@@ -49,7 +49,7 @@ func Keeper(multiRead bool) Rules {
 	}
 }
 
-// keeperWords are the allowed words. Any other gets no text.
+// keeperWords holds the responses to the allowed four-letter words. Other words get an empty response.
 var keeperWords = map[string]string{
 	"srvr": "ClickHouse Keeper version: v24.8.4.13-lts-53195bc\nLatency min/avg/max: 0/0/0\nReceived: 2\nSent: 2\nConnections: 1\n" +
 		"Outstanding: 0\nZxid: 100\nMode: standalone\nNode count: 4\n",
@@ -60,7 +60,8 @@ var keeperWords = map[string]string{
 	"lgif": "first_log_idx\t1\n",
 }
 
-// bareErrors gives the failed reads of a multiRead their operation back, and removes their body.
+// toKeeperErrors rewrites the failed reads in a multiRead reply to ClickHouse Keeper's format, which has the
+// original opcode and no body.
 func bareErrors(body []byte, op wire.Op) []byte {
 	for _, code := range []wire.Code{wire.CodeNoNode, wire.CodeNoAuth} {
 		apache := wire.AppendInt32(wire.AppendMultiHeader(nil, wire.OpError, false, code), int32(code))

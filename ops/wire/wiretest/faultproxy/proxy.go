@@ -1,5 +1,7 @@
-// Package faultproxy stands between a client and a real server in tests. A rule decides the fate of each request,
-// and replies keep their order. It can also imitate ClickHouse Keeper.
+// Package faultproxy is a fault-injecting proxy for tests. [New] starts it with [Rules] that decide how each
+// request is handled; replies keep their order. [Keeper] returns rules that imitate ClickHouse Keeper.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package faultproxy
 
 import (
@@ -17,26 +19,27 @@ import (
 type Request struct {
 	N    int // 1 for the first request that the proxy has seen
 	Op   wire.Op
-	Path string         // of a request about one znode
-	Ops  []wire.MultiOp // of a multi or a multiRead
+	Path string         // set for single-znode requests
+	Ops  []wire.MultiOp // set for multi and multiRead
 
-	WithWrite bool // it has come in one piece with an earlier write, which a cut may leave without a reply
+	WithWrite bool // pipelined after a write, whose reply may be lost if the connection is cut now
 }
 
-// Fate is what happens to a request. The zero value passes it on.
+// Fate is a rule's decision about a request. The zero value forwards it unchanged.
 type Fate struct {
 	Code     wire.Code           // answer with this code; the server does not get the request
-	Body     wire.Record         // answer with this body; likewise
+	Body     wire.Record         // answer with this body; the server does not get the request
 	Drop     bool                // never answer
 	Cut      bool                // close the connection instead of passing the request on
 	CutReply bool                // close the connection instead of passing the reply on
 	Rewrite  func([]byte) []byte // changes the body of the reply
 }
 
-// Rules describe a proxy. Each may be nil, and only one runs at a time.
+// Rules holds a proxy's callbacks. Each may be nil, and they never run concurrently.
 type Rules struct {
 	Request func(Request) Fate
-	// Connect may change a connect request, or answer it and so close the connection.
+	// Connect may modify a connect request. If it returns a response, the proxy sends that and closes the
+	// connection.
 	Connect func(*wire.ConnectRequest) *wire.ConnectResponse
 	// Word answers four-letter words.
 	Word func(word string) string
@@ -45,9 +48,9 @@ type Rules struct {
 // Proxy forwards connections to one server.
 type Proxy struct {
 	Addr        string
-	Connections atomic.Int32 // that have asked for a session
+	Connections atomic.Int32 // number of connect requests
 	Requests    atomic.Int32
-	Longest     atomic.Int64 // reply, in bytes
+	Longest     atomic.Int64 // size of the longest reply in bytes
 	ReplyBytes  atomic.Int64
 
 	relay *relay.Relay
@@ -59,7 +62,7 @@ type Proxy struct {
 
 const maxRequest = 128 << 20
 
-// New starts a proxy for server. It ends with the test.
+// New starts a proxy for server. It stops when the test finishes.
 func New(t testing.TB, server string, rules Rules) *Proxy {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -75,10 +78,10 @@ func New(t testing.TB, server string, rules Rules) *Proxy {
 	return p
 }
 
-// Sever closes the present connections.
+// Sever closes the current connections.
 func (p *Proxy) Sever() { p.relay.Sever() }
 
-// Peak returns the most bytes of replies that a connection has waited for at one time.
+// Peak returns the maximum number of reply bytes that were outstanding on one connection at a time.
 func (p *Proxy) Peak() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -89,8 +92,8 @@ func (p *Proxy) Peak() int {
 type connection struct {
 	proxy     *Proxy
 	connected bool // the server has answered the connect request
-	replied   int  // bytes so far
-	withWrite bool // of the next request
+	replied   int  // reply bytes so far
+	withWrite bool // Request.WithWrite for the next request
 }
 
 type pending struct {
@@ -187,7 +190,7 @@ func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
 		return relay.Pass
 	}
 	c.replied += size
-	p.peak = max(p.peak, c.replied-request.replied) // all these were pending when the request came
+	p.peak = max(p.peak, c.replied-request.replied) // these replies were all outstanding when the request arrived
 	if request.CutReply {
 		return relay.Cut
 	}
