@@ -81,7 +81,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 
 func checkPaths(paths []string) error {
 	if len(paths) == 0 {
-		return fmt.Errorf("lock: %w: none is given", ops.ErrBadPath)
+		return fmt.Errorf("lock: %w: at least one path is required", ops.ErrBadPath)
 	}
 	for _, path := range paths {
 		if err := ops.CheckPath(path); err != nil {

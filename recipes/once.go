@@ -61,7 +61,7 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 		return n, err
 	}
 	if err := json.Unmarshal(data, &n.Run); err != nil {
-		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "%s does not say when the command has succeeded", path)}
+		return n, &ops.Error{Op: "lock", Path: h.Path(), Err: errtext.New(ErrBadData, "%s is not a valid run record", path)}
 	}
 	n.empty = n.Copy && n.Covered == nil
 	n.Run = n.Own()
@@ -213,7 +213,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:
-			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but no server has recorded that: it will run again")
+			return errtext.New(ops.ErrOutcomeUnknown, "the command has succeeded, but no server confirmed the success record: it will run again")
 		}
 		if bad, ok := errors.AsType[*ops.Error](err); ok {
 			err = bad.Err

@@ -213,7 +213,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	case err != nil:
 		return err
 	case there:
-		return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: a semaphore is there", ErrBadLock)}
+		return &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the path is in use by a semaphore", ErrBadLock)}
 	}
 	if p.opts.OnMessage == nil && !p.opts.Strict {
 		return nil

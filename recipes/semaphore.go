@@ -20,7 +20,7 @@ import (
 
 var (
 	errFull          = errtext.New(ErrBusy, "every permit is taken")
-	errLockThere     = errtext.New(ErrBadLock, "a lock or an election is there, which a semaphore does not exclude; use another path")
+	errLockThere     = errtext.New(ErrBadLock, "the path is in use by a lock or an election; use another path")
 	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
 

@@ -94,5 +94,5 @@ func admit(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 }
 
 func errOtherSize(path string, theirs, own int) error {
-	return errOther(path, "others wait there until %d have come, not %d", theirs, own)
+	return errOther(path, "other processes are waiting with a barrier size of %d, not %d", theirs, own)
 }

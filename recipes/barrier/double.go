@@ -98,7 +98,7 @@ func (m *Member) awaitEnd(ctx context.Context) error {
 		return false, nil, m.deleteReady(ctx, parent)
 	})
 	if running && errors.Is(err, recipes.ErrWaitTimeout) {
-		return errtext.New(recipes.ErrWaitTimeout, "a round of others is under way")
+		return errtext.New(recipes.ErrWaitTimeout, "another round is in progress")
 	}
 	return err
 }

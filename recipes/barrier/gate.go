@@ -24,7 +24,7 @@ func Close(ctx context.Context, c *ops.Conn, path string) error {
 		locks, err := container.IsLock(ctx, c, path)
 		switch {
 		case locks:
-			return errOther(path, "locks are there, and the servers may delete their znode when they end, which would open the gate; use another path")
+			return errOther(path, "the path is in use by a lock, and the servers may delete it after the lock is released, which would open the gate; use another path")
 		case !errors.Is(err, ops.ErrNoNode) && !reread.ShouldRetry(ctx, err):
 			return err
 		}

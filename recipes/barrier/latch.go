@@ -16,7 +16,7 @@ import (
 )
 
 // ErrNoLatch means that the znode is not a latch.
-var ErrNoLatch = errtext.New(recipes.ErrBadData, "it is no latch")
+var ErrNoLatch = errtext.New(recipes.ErrBadData, "the znode is not a latch")
 
 // Latch is the state of a countdown latch.
 type Latch struct {

@@ -26,7 +26,7 @@ func Formats() []Format { return []Format{Text, Int32, Int64} }
 // Errors for invalid values. Test for them with errors.Is.
 var (
 	// ErrFormat means that the znode's data is not a number in the requested format.
-	ErrFormat = errtext.New(recipes.ErrBadData, "it holds no number in this format")
+	ErrFormat = errtext.New(recipes.ErrBadData, "the value is not a number in this format")
 	// ErrRange means that a number is outside the range of the format.
 	ErrRange = errtext.New(recipes.ErrBadData, "the number does not fit into the format")
 )
@@ -42,9 +42,9 @@ func (f Format) Decode(data []byte) (int64, error) {
 	case f == Text && isText:
 		return text, nil
 	case f == Text && errors.Is(err, strconv.ErrRange):
-		return 0, errtext.New(ErrRange, "it holds the number %s, which is too great", data)
+		return 0, errtext.New(ErrRange, "the value %s is out of range", data)
 	case f == Text:
-		return 0, errtext.New(ErrFormat, "its %d bytes are no decimal number; it may have another format", len(data))
+		return 0, errtext.New(ErrFormat, "the %d-byte value is not a decimal number; it may have another format", len(data))
 	case isText:
 		// This also rejects the rare binary integers whose bytes are all ASCII digits. Misreading text as
 		// binary would be worse: the result would be off by hundreds of millions.
@@ -54,7 +54,7 @@ func (f Format) Decode(data []byte) (int64, error) {
 	case f == Int64 && len(data) == 8:
 		return int64(binary.BigEndian.Uint64(data)), nil
 	}
-	return 0, errtext.New(ErrFormat, "its %d bytes are no %s", len(data), f)
+	return 0, errtext.New(ErrFormat, "the %d-byte value is not an %s", len(data), f)
 }
 
 // Encode returns the znode data for v in format f.

@@ -42,7 +42,7 @@ func (m *Member) interval() time.Duration {
 }
 
 // errNotMember means that the member's name is taken by a persistent znode.
-var errOther = errtext.New(recipes.ErrBadData, "a znode of that name is there which is no member")
+var errOther = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
 // or the error that prevents membership. If the session is lost, Stay can be called again with a new one.

@@ -64,7 +64,7 @@ func Read(file string) (h Holder, err error) {
 	defer f.Close()
 	err = json.NewDecoder(io.NewSectionReader(f, statusSize, 1<<20)).Decode(&h)
 	if err != nil || h.PID <= 0 {
-		err = errtext.New(recipes.ErrBadData, "%s is not the file of a lock", file)
+		err = errtext.New(recipes.ErrBadData, "%s is not a lock file", file)
 	}
 	return h, err
 }

@@ -118,7 +118,7 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 	}
 	payload, _, err := p.c.Get(ctx, p.subpath(tasks, id))
 	if errors.Is(err, ops.ErrNoNode) {
-		return false, errtext.New(ops.ErrNoNode, "no task %s waits or runs", id)
+		return false, errtext.New(ops.ErrNoNode, "task %s is not waiting or running", id)
 	}
 	if err != nil {
 		return false, err

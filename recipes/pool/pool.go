@@ -138,7 +138,7 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 	known := json.NewDecoder(bytes.NewReader(data))
 	known.DisallowUnknownFields()
 	if err := known.Decode(&s); err != nil && len(data) > 0 {
-		return s, errtext.New(recipes.ErrBadData, "%s is no pool: its data is something else", path)
+		return s, errtext.New(recipes.ErrBadData, "%s is not a pool: the znode contains unrelated data", path)
 	}
 	return s, nil
 }
@@ -158,7 +158,7 @@ func (p pool) createChildren(ctx context.Context) error {
 	}
 	_, ok, err := p.c.Exists(ctx, p.subpath(dead)) // the children are created atomically, so checking one is enough
 	if err == nil && !ok {
-		err = errtext.New(recipes.ErrBadData, "%s is no pool: there is something else below it", p.path)
+		err = errtext.New(recipes.ErrBadData, "%s is not a pool: the znode has unrelated children", p.path)
 	}
 	return err
 }
@@ -198,7 +198,7 @@ func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	case complete || err != nil:
 		return s.withDefaults(), err
 	case !create:
-		return s, errtext.New(ops.ErrNoNode, "%s is no pool", p.path)
+		return s, errtext.New(ops.ErrNoNode, "%s is not a pool", p.path)
 	}
 	return s.withDefaults(), p.createChildren(ctx)
 }

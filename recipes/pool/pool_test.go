@@ -78,10 +78,10 @@ func TestInvalidTasksAreRefused(t *testing.T) {
 		want error
 		text string
 	}{
-		{[]pool.Task{{ID: "a", After: []string{"b"}}, {ID: "b", After: []string{"c"}}, {ID: "c", After: []string{"b"}}}, recipes.ErrBadData, "these tasks need one another in a circle: b needs c needs b"},
+		{[]pool.Task{{ID: "a", After: []string{"b"}}, {ID: "b", After: []string{"c"}}, {ID: "c", After: []string{"b"}}}, recipes.ErrBadData, "dependency cycle: b needs c needs b"},
 		{[]pool.Task{{ID: "a", After: []string{"a"}}}, recipes.ErrBadData, "the task a needs itself"},
 		{[]pool.Task{{ID: "a", After: []string{"nobody"}}}, ops.ErrNoNode, "there is no task nobody to wait for"},
-		{[]pool.Task{{ID: "there"}}, ops.ErrNodeExists, "there is or was a task there already"},
+		{[]pool.Task{{ID: "there"}}, ops.ErrNodeExists, "task there has already been submitted"},
 		{[]pool.Task{{ID: "a"}, {ID: "a"}}, recipes.ErrBadData, "two tasks are called a"},
 		{[]pool.Task{{ID: "a/b"}}, recipes.ErrBadData, `"a/b" cannot be the name of a task: it becomes the name of a znode`},
 		{[]pool.Task{{Priority: 1000}}, recipes.ErrBadData, "priority 1000: want 0 to 999"},

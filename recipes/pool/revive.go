@@ -30,7 +30,7 @@ func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]stri
 	}
 	for _, r := range named {
 		if r.State == "" {
-			return nil, errtext.New(ops.ErrNoNode, "no task %s is dead", r.Task)
+			return nil, errtext.New(ops.ErrNoNode, "there is no dead task %s", r.Task)
 		}
 		if r.Why == noPayload && !all {
 			return nil, errtext.New(recipes.ErrBadData, "task %s cannot run, because %s: forget it and submit it again", r.Task, noPayload)

@@ -156,7 +156,7 @@ func inOrder(list []Task) ([]Task, error) {
 			return nil
 		case visiting:
 			circle := append(chain[slices.Index(chain, t.ID):], t.ID)
-			return errtext.New(recipes.ErrBadData, "these tasks need one another in a circle: %s", strings.Join(circle, " needs "))
+			return errtext.New(recipes.ErrBadData, "dependency cycle: %s", strings.Join(circle, " needs "))
 		}
 		state[i] = visiting
 		chain = append(chain, t.ID)
@@ -190,7 +190,7 @@ func (p pool) checkNeeds(ctx context.Context, list []Task) error {
 	for _, t := range list {
 		for _, need := range t.After {
 			if strings.Contains(need, "/") || ops.CheckPath("/"+need) != nil {
-				return errtext.New(recipes.ErrBadData, "%q is the name of no task", need)
+				return errtext.New(recipes.ErrBadData, "%q is not a valid task name", need)
 			}
 			if !own[need] {
 				others[need] = true
@@ -252,7 +252,7 @@ func (p pool) put(ctx context.Context, batch []Task, all []wire.MultiOp) error {
 				return nil
 			}
 		case errors.Is(err, ops.ErrNodeExists):
-			return errtext.New(ops.ErrNodeExists, "there is or was a task %s already", ops.Base(failedPath(err)))
+			return errtext.New(ops.ErrNodeExists, "task %s has already been submitted", ops.Base(failedPath(err)))
 		default:
 			return err
 		}

@@ -14,7 +14,7 @@ import (
 // share.
 var (
 	// ErrOptions means that the layout does not support an option.
-	ErrOptions = errors.New("not with this layout")
+	ErrOptions = errors.New("option not supported by this layout")
 	// ErrEmpty means that there is no item to take. It matches [recipes.ErrWaitTimeout].
 	ErrEmpty = refuse(recipes.ErrWaitTimeout, "there is nothing to take")
 	// ErrNone means that the queue does not exist, because nothing was pushed yet. It matches ErrEmpty.

@@ -92,7 +92,7 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 func curatorName(o PushOptions) (string, error) {
 	switch {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
-		return "", refuse(ErrOptions, "a priority of the layout %s has 32 bits", Curator)
+		return "", refuse(ErrOptions, "a priority of the layout %s must fit in 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
 		return fmt.Sprintf(recipelayout.CuratorItem+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:

@@ -65,7 +65,7 @@ func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions
 // batch.
 func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic bool) (int, error) {
 	if o.ID != "" && len(items) != 1 {
-		return 0, refuse(ErrOptions, "an id is for one item, not for %d", len(items))
+		return 0, refuse(ErrOptions, "a push with an id requires exactly one item, got %d", len(items))
 	}
 	name, err := q.layout.name(o, time.Now())
 	if err != nil {
@@ -123,7 +123,7 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	for _, item := range items {
 		switch n := len(q.layout.pack(item)); {
 		case n > maxItem:
-			return refuse(ErrTooLong, "an item has %d bytes; a queue takes %d", len(item), maxItem)
+			return refuse(ErrTooLong, "an item has %d bytes; the limit is %d", len(item), maxItem)
 		case len(item) > MaxBytes && !force:
 			return refuse(ErrTooLong, "an item has %d bytes: more than %d make ZooKeeper slow for all clients", len(item), MaxBytes)
 		}

@@ -58,7 +58,7 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	switch {
 	case at.Locks == "":
 	case l.nested():
-		return nil, refuse(ErrOptions, "the layout %s has its claims in %s", l, q.taken)
+		return nil, refuse(ErrOptions, "the layout %s always stores its claims in %s", l, q.taken)
 	case ops.CheckPath(at.Locks) != nil:
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("claims in %s: %w", at.Locks, ops.CheckPath(at.Locks))}
 	default:

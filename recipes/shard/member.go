@@ -194,7 +194,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 		}
 	}
 	if oldest >= 0 && !slices.Contains(same, names[oldest]) {
-		return nil, errtext.New(recipes.ErrBadData, "%s divides other keys here: all members must name the same keys", names[oldest])
+		return nil, errtext.New(recipes.ErrBadData, "%s uses a different set of keys: all members must specify the same keys", names[oldest])
 	}
 	return same, nil
 }

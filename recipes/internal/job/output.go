@@ -107,7 +107,7 @@ func (s *stream) Write(b []byte) (int, error) {
 	if err := s.pending.add(b[lines:]); err != nil {
 		s.warned.Do(func() {
 			if s.onWarning != nil {
-				s.onWarning(fmt.Sprintf("long output is printed in pieces, because no file takes it: %v; set TMPDIR to a folder with room", err))
+				s.onWarning(fmt.Sprintf("long output is printed in pieces, because it cannot be buffered in a temporary file: %v; set TMPDIR to a directory with free space", err))
 			}
 		})
 		s.print(false, s)

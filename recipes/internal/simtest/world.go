@@ -57,7 +57,7 @@ var (
 func dial(ctx context.Context, addr string) (net.Conn, error) {
 	l, ok := links.Load(addr)
 	if !ok {
-		return nil, fmt.Errorf("%s is no simulated address", addr)
+		return nil, fmt.Errorf("%s is not a simulated address", addr)
 	}
 	return l.(*link).dial(ctx)
 }
