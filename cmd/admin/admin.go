@@ -71,7 +71,7 @@ commands go to the AdminServers, which local clusters do not run. Tab completes 
 			case !isWord && !slices.Contains(commands, word):
 				return cli.UsageErrorf(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
 			case !isWord && p.admin == 0:
-				return cli.UsageErrorf(cmd, "%s is a command of the AdminServer: --admin-port names its port, usually 8080", word)
+				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
 			}
 			if slices.Contains(resets, word) {
 				if err := a.CheckWritable(cmd); err != nil {

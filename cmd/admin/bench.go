@@ -105,6 +105,6 @@ func warnOfBench(a *cli.App, result, before *load.Result) {
 		a.Notice(fmt.Sprintf("the servers answered %.0f requests per second of the planned %.0f: %d were never sent", all.Rate, result.Plan.Rate, all.Unsent))
 	}
 	if before != nil && !result.Plan.Like(&before.Plan) {
-		a.Notice("the earlier run had other settings, so the change is not that of the servers alone")
+		a.Notice("the earlier run used different settings, so the results are not directly comparable")
 	}
 }

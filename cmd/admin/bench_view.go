@@ -28,7 +28,7 @@ func readResult(name string) (*load.Result, error) {
 	}
 	var r load.Result
 	if err := json.Unmarshal(text, &r); err != nil || len(r.Requests) == 0 {
-		return nil, &cli.Failure{Op: "bench", Err: errtext.New(cli.ErrInput, "--compare %s: it is not the JSON of a run", name), Hint: saveRun.With()}
+		return nil, &cli.Failure{Op: "bench", Err: errtext.New(cli.ErrInput, "--compare %s: the file is not JSON output from an earlier run", name), Hint: saveRun.With()}
 	}
 	return &r, nil
 }

@@ -37,7 +37,7 @@ prints which server answered. The exit status is that of the worst failure.`,
 					return err
 				}
 				if name == "" {
-					return cli.UsageErrorf(cmd, "no context is in use: want NAME")
+					return cli.UsageErrorf(cmd, "no context is in use: specify a context name")
 				}
 				args = []string{name}
 			}

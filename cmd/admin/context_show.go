@@ -62,7 +62,7 @@ It prints where secrets are, never the secrets.`,
 			case err != nil:
 				return err
 			case name == "":
-				return cli.UsageErrorf(cmd, "no context is in use: want NAME")
+				return cli.UsageErrorf(cmd, "no context is in use: specify a context name")
 			}
 			if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 				t, err := a.InContext(name).Target(cmd.Context())

@@ -88,7 +88,7 @@ Exit codes:
 				return err
 			}
 			if _, err := pattern.ParsePath(filter.Path); err != nil && listing.IsEmpty() {
-				return cli.UsageErrorf(cmd, "no change is at the path %s, and it is not a pattern either: %v", filter.Path, errors.Unwrap(err))
+				return cli.UsageErrorf(cmd, "no changes found at %s, which is not a valid pattern either: %v", filter.Path, errors.Unwrap(err))
 			}
 			if err := explainListing(ctx, a, listing, name); err != nil {
 				return env.DiskFailure(name, err)

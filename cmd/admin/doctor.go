@@ -130,7 +130,7 @@ func readBaseline(name string) ([]doctor.Finding, error) {
 	}
 	var r doctor.Report
 	if err := json.Unmarshal(text, &r); err != nil || r.Findings == nil {
-		return nil, &cli.Failure{Op: "doctor", Err: errtext.New(cli.ErrInput, "--baseline %s: it is not the JSON of a run", name), Hint: saveBaseline.With()}
+		return nil, &cli.Failure{Op: "doctor", Err: errtext.New(cli.ErrInput, "--baseline %s: the file is not JSON output from an earlier run", name), Hint: saveBaseline.With()}
 	}
 	return r.Findings, nil
 }

@@ -118,7 +118,7 @@ var findingColumns = []render.Column[doctor.Finding]{
 func explainRule(a *cli.App, cmd *cobra.Command, id string) error {
 	r := doctor.Find(id)
 	if r == nil {
-		return cli.UsageErrorf(cmd, "--explain: %q is none of %s", id, strings.Join(ruleIDs(), ", "))
+		return cli.UsageErrorf(cmd, "--explain: unknown rule %q: must be one of %s", id, strings.Join(ruleIDs(), ", "))
 	}
 	type explained struct {
 		Rule      string `json:"rule"`

@@ -78,7 +78,7 @@ func examine(a *cli.App, cmd *cobra.Command, p sources, alone bool) (*health.Pic
 		return nil, health.Verdict{}, err
 	}
 	if alone && (len(ensemble.Servers) > 1 || p.discover) {
-		return nil, health.Verdict{}, cli.UsageErrorf(cmd, "--alone judges one server: name it with -z, without --discover")
+		return nil, health.Verdict{}, cli.UsageErrorf(cmd, "--alone requires exactly one server: specify it with -z, without --discover")
 	}
 	cfg := p.config(ensemble)
 	cfg.Alone = alone

@@ -101,7 +101,7 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 		temporary := errtext.New(context.DeadlineExceeded, "%v", err)
 		return &cli.Failure{Op: name, Err: temporary, Hint: "start them, or if they run, name them in --servers or add --discover; --force skips the check"}
 	case errors.Is(err, ops.ErrNoAuth) && errors.As(err, &failed) && failed.Op == "reconfig":
-		reason := errtext.New(ops.ErrNoAuth, "not authorized: it takes the permission w on /zookeeper/config, which by default only the superuser has")
+		reason := errtext.New(ops.ErrNoAuth, "not authorized: reconfig requires write permission on /zookeeper/config, which by default only the superuser has")
 		return &cli.Failure{Op: name, Err: reason, Hint: "give --auth with the identity of the servers' superDigest, or let the superuser grant w on /zookeeper/config to yours"}
 	case errors.Is(err, ops.ErrOutcomeUnknown):
 		return &cli.Failure{Op: name, Err: err, Hint: checkChange.With()}

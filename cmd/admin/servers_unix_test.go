@@ -146,7 +146,7 @@ func TestReconfigAddsANewServer(t *testing.T) {
 func TestReconfigNamesThePermissionThatItLacks(t *testing.T) {
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig = true })
-	if code, text := zooctl(t, servers, "reconfig rm 3 --force"); code != 77 || !strings.Contains(text, "it takes the permission w on /zookeeper/config") {
+	if code, text := zooctl(t, servers, "reconfig rm 3 --force"); code != 77 || !strings.Contains(text, "reconfig requires write permission on /zookeeper/config") {
 		t.Errorf("%d, %s", code, text)
 	}
 }
@@ -198,7 +198,7 @@ func TestReconfigFindsItsOutcomeAlthoughSessionsEndMeanwhile(t *testing.T) {
 		return faultproxy.Fate{}
 	}})
 	code, text := zooctl(t, proxy.Addr, "reconfig rm 3 --force")
-	if code != 69 || !strings.Contains(text, "the members are unchanged") || strings.Count(text, "waiting for its end") != 1 {
+	if code != 69 || !strings.Contains(text, "the members are unchanged") || strings.Count(text, "waiting for it to finish") != 1 {
 		t.Errorf("%d, %s", code, text)
 	}
 }

@@ -56,7 +56,7 @@ pipe gets a line for each server and interval.
 				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), a, m, every, patience, count), Columns: usageColumns})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
-				return cli.UsageErrorf(cmd, "--trace writes where top draws; -n prints lines")
+				return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
 			}
 			defer a.HoldNotices()()
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}

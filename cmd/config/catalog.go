@@ -29,7 +29,7 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 		if n.Tag == "!!null" {
 			return nil
 		}
-		return fmt.Errorf("line %d: want names with a context each", n.Line)
+		return fmt.Errorf("line %d: contexts must be a mapping from names to settings", n.Line)
 	}
 	var merged []*yaml.Node
 	for i := 0; i+1 < len(n.Content); i += 2 {
@@ -40,7 +40,7 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 		}
 		name := resolved(key).Value
 		if line := lines[name]; line > 0 {
-			return fmt.Errorf("line %d: context %q is in line %d already", key.Line, name, line)
+			return fmt.Errorf("line %d: context %q is already defined on line %d", key.Line, name, line)
 		}
 		lines[name] = key.Line
 		var one Context

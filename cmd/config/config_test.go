@@ -88,7 +88,7 @@ func TestCorruptFileIsNamedInOneLine(t *testing.T) {
 		"contexts: {a: 7}":             "line 1",
 		"contexts: &c {<<: *c}":        "merged",
 		"contexts: {a: &a {<<: *a}}":   "contains itself",
-		"contexts:\n  a: {servers: [x]}\n  a: {servers: [y]}":  `line 3: context "a" is in line 2 already`,
+		"contexts:\n  a: {servers: [x]}\n  a: {servers: [y]}":  `line 3: context "a" is already defined on line 2`,
 		"contexts: {a: {servers: [x], session_timeout: soon}}": "not a duration",
 		strings.Repeat("#", 1<<20+1):                           "larger than",
 	} {

@@ -18,7 +18,7 @@ import (
 )
 
 // ErrContextExists is returned when a context with the given name already exists.
-var ErrContextExists = errors.New("there is a context of this name")
+var ErrContextExists = errors.New("a context with this name already exists")
 
 // CheckContextName returns an error if name is empty, looks like a flag, or contains spaces, unprintable
 // characters, commas or quotes. It also rejects ':' and '/', which separate the parts of CONTEXT:/PATH.
@@ -71,7 +71,7 @@ func (d Dirs) RemoveContext(name string) error {
 		}
 		at := keyIn(contexts, name)
 		if at < 0 {
-			return errors.New("it comes from another mapping of the file: remove it by hand")
+			return errors.New("the context is defined through a YAML merge key (<<): remove it by hand")
 		}
 		delete(all, name)
 		contexts.Content = slices.Delete(contexts.Content, at, at+2)
@@ -116,7 +116,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 		return err
 	}
 	if got, err := parseContexts(text); err != nil || len(got) != len(all) || (len(all) > 0 && !reflect.DeepEqual(map[string]Context(got), all)) {
-		return &FileError{filepath.Join(d.Config, contextFile), errors.New("this change cannot be written into it: edit it by hand")}
+		return &FileError{filepath.Join(d.Config, contextFile), errors.New("cannot update the file automatically: edit it by hand")}
 	}
 	return write(d.Config, contextFile, text)
 }

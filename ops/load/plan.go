@@ -50,10 +50,10 @@ func ParseMix(s string) (Mix, error) {
 		switch share.Op {
 		case Get, Set, Exists, List, Create:
 		default:
-			return nil, fmt.Errorf("%q is none of get, set, exists, ls and create", name)
+			return nil, fmt.Errorf("unknown request type %q: must be get, set, exists, ls or create", name)
 		}
 		if seen[share.Op] {
-			return nil, fmt.Errorf("%s is there twice", name)
+			return nil, fmt.Errorf("%s is listed twice", name)
 		}
 		seen[share.Op] = true
 		if weighted {

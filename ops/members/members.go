@@ -20,11 +20,11 @@ import (
 var (
 	ErrStandalone = errors.New("a standalone server has no members")
 	ErrNoMember   = errors.New("no such server")
-	ErrNoMajority = errors.New("refused: too few of the servers that would vote serve now")
+	ErrNoMajority = errors.New("refused: too few voters of the new configuration are serving")
 )
 
 var errWeighted = errtext.New(ops.ErrBadArguments,
-	"the ensemble has groups and weights, and then takes no single additions or removals; replace all members with zkCli.sh reconfig -file")
+	"the ensemble has groups and weights, so servers cannot be added or removed individually; replace all members with zkCli.sh reconfig -file")
 
 // Change is a reconfiguration. Build it with [Change.Add] and [Change.Remove].
 type Change struct {
@@ -126,7 +126,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		now = health.ParseMembers(text)
 	}
 	if err == nil && now != nil && c.Monitor != nil && now.Voters()%2 == 0 {
-		c.warn("an even number of servers votes now: %d can lose no more of them than %d", now.Voters(), now.Voters()-1)
+		c.warn("the ensemble now has an even number of voters: %d tolerate no more failures than %d", now.Voters(), now.Voters()-1)
 	}
 	return now, err
 }

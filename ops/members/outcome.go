@@ -22,7 +22,7 @@ const outcomeTimeout = time.Minute
 func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
-	warnOfWait := sync.OnceFunc(func() { c.warn("the connection was lost with the change under way; waiting for its end") })
+	warnOfWait := sync.OnceFunc(func() { c.warn("the connection was lost during the reconfiguration; waiting for it to finish") })
 	now, ended := c.readWhenIdle(ctx, conn, warnOfWait)
 	for now == nil { // the change may outlast several short sessions
 		if !ended || c.Redial == nil {

@@ -99,7 +99,7 @@ func (s *script) statement() error {
 			word.line = line
 			s.variables[last] = s.variables[last].plus(word)
 		default:
-			return errors.New("this is no assignment")
+			return errors.New("not a variable assignment")
 		}
 		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // bounds the copying of a growing value
 			return errTooLarge

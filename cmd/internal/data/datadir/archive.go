@@ -113,7 +113,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return err
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
-			return errtext.New(ErrData, "the archive has the path %.200q, which leads out of its folder", h.Name)
+			return errtext.New(ErrData, "the archive has the path %.200q, which may escape its directory", h.Name)
 		}
 		u.room -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {
@@ -123,7 +123,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and name the data directory", maxEntries)
 }
 
-var errHuge = errtext.New(ErrData, "the archive grows too much when it is unpacked: unpack it yourself, and name the data directory")
+var errHuge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and name the data directory")
 
 func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) error {
 	const maxPath = 4096

@@ -31,7 +31,7 @@ func Open(ctx context.Context, name string) (*Dir, error) {
 	case info.IsDir():
 		return openFolder(name)
 	case !info.Mode().IsRegular():
-		return nil, errtext.New(ErrData, "it is no regular file: save it to one first")
+		return nil, errtext.New(ErrData, "not a regular file: save the data to a file first")
 	}
 	return openFile(ctx, name, info.Size())
 }
@@ -198,7 +198,7 @@ func list(folder string) (*Dir, error) {
 
 func listFiles(folder string) (*Dir, error) {
 	if info, err := os.Stat(folder); err == nil && !info.IsDir() { // a named pipe would block
-		return nil, errtext.New(ErrData, "%s is no folder", folder)
+		return nil, errtext.New(ErrData, "%s is not a directory", folder)
 	}
 	entries, err := os.ReadDir(folder)
 	if err != nil {

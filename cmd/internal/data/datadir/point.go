@@ -95,7 +95,7 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 		return last, nil
 	}
 	if last == 0 {
-		return 0, errtext.New(ErrData, "there is no logged transaction to tell the tree at a time")
+		return 0, errtext.New(ErrData, "cannot look up a time: there are no logged transactions")
 	}
 	if bad := d.gapAtEnd(last); bad != nil {
 		return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))

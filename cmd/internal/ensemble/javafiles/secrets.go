@@ -65,7 +65,7 @@ func secretFiles(c config.Context) []string {
 // replaced.
 func (s *Secrets) write(kind, what, secret string) (string, error) {
 	if string(plaintext.Secret([]byte(secret))) != secret || strings.Contains(secret, "\x00") {
-		return "", errtext.New(failure.ErrInput, "%s has a line end, a NUL or only spaces, which a file cannot keep", what)
+		return "", errtext.New(failure.ErrInput, "cannot store %s in a file: it contains a line ending, a NUL or only spaces", what)
 	}
 	if s.dirs.Config == "" {
 		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
@@ -101,7 +101,7 @@ func (s *Secrets) Prune() error {
 			continue
 		}
 		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return errtext.New(failure.ErrNotWritten, "a copied password is left: %v", err)
+			return errtext.New(failure.ErrNotWritten, "cannot remove a copied password file: %v", err)
 		}
 	}
 	return nil
