@@ -88,7 +88,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	case err != nil:
 		return nil, false, err
 	case moved:
-		return nil, false, fmt.Errorf("%w: cluster %s is up and holds %s; %s", ErrBadSpec, known.Name, strings.Join(st.Servers, ","), stopToMove.With(known.Name))
+		return nil, false, fmt.Errorf("%w: cluster %s is already running on %s; %s", ErrBadSpec, known.Name, strings.Join(st.Servers, ","), stopToMove.With(known.Name))
 	case slices.ContainsFunc(st.Nodes, func(n NodeStatus) bool { return n.PID == 0 }):
 		st, err = call(ctx, dir, request{Op: "start", Nodes: []string{"all"}})
 		return st, false, err

@@ -65,7 +65,7 @@ func checkCaller(c net.Conn) error {
 	u, _ := c.(*net.UnixConn) // the network is unix
 	uid, err := peerUID(u)
 	if err == nil && uid != os.Getuid() && uid != 0 {
-		err = fmt.Errorf("it is of user %d", uid)
+		err = fmt.Errorf("the caller is another user (uid %d)", uid)
 	}
 	return err
 }

@@ -23,7 +23,7 @@ func (s *supervisor) latency(ctx context.Context, selectors []string, delay time
 	}
 	switch {
 	case delay < 0 || delay > maxDelay:
-		return errtext.New(ErrBadSpec, "a delay of %v: want 0 to %v", delay, maxDelay)
+		return errtext.New(ErrBadSpec, "invalid delay %v: must be between 0 and %v", delay, maxDelay)
 	case len(s.nodes) == 1:
 		return errtext.New(ErrBadSpec, "a single server has no links")
 	}

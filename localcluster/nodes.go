@@ -182,7 +182,7 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 		s.mu.Unlock()
 		s.logEvent("exit", n, p.cmd.ProcessState.String())
 		if unexpected {
-			s.logf("server %d ended by itself: %v", n.id, p.cmd.ProcessState)
+			s.logf("server %d exited unexpectedly: %v", n.id, p.cmd.ProcessState)
 		}
 	})
 	return nil

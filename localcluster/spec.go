@@ -188,7 +188,7 @@ func (s *Spec) withDefaults() error {
 
 func checkPorts(ports []int, servers int) error {
 	if ports != nil && len(ports) != servers {
-		return fmt.Errorf("%w: give one port for each server: the number of ports is %d, that of servers (-n) %d", ErrBadSpec, len(ports), servers)
+		return fmt.Errorf("%w: give one port for each server: got %d, but the server count (-n) is %d", ErrBadSpec, len(ports), servers)
 	}
 	for i, port := range ports {
 		if slices.Contains(ports[:i], port) {

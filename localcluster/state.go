@@ -140,7 +140,7 @@ func (s *state) match(spec Spec) error {
 	var difference string
 	switch {
 	case spec.Seed != nil:
-		difference = ", and a seed is for a new one"
+		difference = ", and only a new cluster can be seeded"
 	case spec.SkipACL && !s.SkipACL:
 		difference = ", and enforces ACLs"
 	case spec.Size != 0 && spec.Size != s.Size:

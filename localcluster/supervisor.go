@@ -198,7 +198,7 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 	go s.answerAll(ctx)                      // returns when the listener is closed
 	defer func() { _ = s.control.Close() }() // it may already be closed
 	if err := ready(); err != nil {
-		s.logf("the caller has ended: %v", err)
+		s.logf("cannot report readiness to the caller: %v", err)
 		return s.finish(s.Fresh)
 	}
 	ticker := time.NewTicker(dirCheckInterval)
@@ -208,7 +208,7 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 		case <-s.ended:
 			return 0
 		case <-ctx.Done():
-			s.logf("ends: %v", context.Cause(ctx))
+			s.logf("shutting down: %v", context.Cause(ctx))
 			return s.finish(s.Temporary || s.awaitingSeed.Load())
 		case <-ticker.C:
 			if !isCurrentLock(s.lock, s.Dir) {

@@ -54,7 +54,7 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 	defer cancel()
 	cluster, status, err := localcluster.Temporary(ctx, s)
 	if errors.Is(err, reexec.ErrChildNotCalled) {
-		t.Fatal("the servers run this program: add func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }")
+		t.Fatal("the servers are started from the test binary: add func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }")
 	}
 	if err != nil {
 		t.Fatal(err)
