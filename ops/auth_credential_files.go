@@ -77,7 +77,7 @@ func (k *KeyStore) readRoots(previous []*x509.Certificate) ([]*x509.Certificate,
 	roots, err := keystore.Certificates(s)
 	isLost := func(old *x509.Certificate) bool { return !slices.ContainsFunc(roots, old.Equal) }
 	if err == nil && s.IsCutOff() && slices.ContainsFunc(previous, isLost) {
-		return nil, fmt.Errorf("%s: it is cut off", k.File)
+		return nil, fmt.Errorf("%s: the file is truncated", k.File)
 	}
 	return roots, err
 }
@@ -103,13 +103,13 @@ func readSecret(file string, previous []byte) ([]byte, error) {
 	switch {
 	case bytes.Equal(secret, previous):
 	case len(secret) == 0:
-		return nil, fmt.Errorf("%s: it holds no secret", file)
+		return nil, fmt.Errorf("%s: the file contains no secret", file)
 	case isPassword(previous) && !isPassword(secret):
-		return nil, fmt.Errorf("%s: it does not hold USER:PASSWORD", file)
+		return nil, fmt.Errorf("%s: the file must contain USER:PASSWORD", file)
 	case bytes.HasPrefix(previous, data):
-		return nil, fmt.Errorf("%s: it is cut off", file)
+		return nil, fmt.Errorf("%s: the file is truncated", file)
 	case isPassword(previous) && !bytes.Equal(userOf(secret), userOf(previous)):
-		return nil, fmt.Errorf("%s: it holds the password of another user, which needs a restart", file)
+		return nil, fmt.Errorf("%s: the user name has changed, which requires a restart", file)
 	}
 	return secret, nil
 }

@@ -35,7 +35,7 @@ func TestHalfWrittenBundleWithANewIssuerFirstIsCutOff(t *testing.T) {
 		t.Fatal(err)
 	}
 	both := slices.Concat(issuers[1], issuers[0])
-	if _, err := read(both[:len(both)-100], old); err == nil || !strings.Contains(err.Error(), "trust.pem: it is cut off") {
+	if _, err := read(both[:len(both)-100], old); err == nil || !strings.Contains(err.Error(), "trust.pem: the file is truncated") {
 		t.Error(err)
 	}
 	if roots, err := read(both, old); err != nil || len(roots) != 2 {

@@ -52,7 +52,7 @@ func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 	return c
 }
 
-var errTwoSASL = errors.New("a session has one SASL identity: give Kerberos or a SASL password")
+var errTwoSASL = errors.New("a session can have only one SASL identity: use either Kerberos or a SASL password")
 
 // fetchTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
 // connect request, so that the session is not stuck, unauthenticated, on a server while the KDC is slow.
@@ -103,7 +103,7 @@ func (c *Conn) renewTickets() {
 	}
 	c.kerberos.Renew(c.ctx, hosts, func(err error) {
 		if c.cfg.OnMessage != nil {
-			c.cfg.OnMessage(err.Error() + "; the session stays, but needs a new ticket to reconnect")
+			c.cfg.OnMessage(err.Error() + "; the session remains open, but needs a new ticket to reconnect")
 		}
 	})
 }

@@ -117,7 +117,7 @@ type Conn struct {
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
 	if len(cfg.Servers) == 0 {
-		return nil, &Error{"connect", "", errors.New("no servers are given")}
+		return nil, &Error{"connect", "", errors.New("no servers specified")}
 	}
 	if cfg.Kerberos != nil && slices.ContainsFunc(cfg.Auth, Auth.isSASL) {
 		return nil, &Error{"connect", "", errTwoSASL}

@@ -50,7 +50,7 @@ func (t SessionHandle) End(ctx context.Context) error {
 	login := kerberos.Restore(t.Kerberos)
 	files := renewalOf(t.TLS, slices.Concat(t.SASL, t.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
-		err := errors.New("no servers are given")
+		err := errors.New("no servers specified")
 		for _, server := range t.Servers {
 			present := files.read(nil)
 			err = t.with(present).endAt(ctx, server, login)
@@ -85,7 +85,7 @@ func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 	return t.End(ctx)
 }
 
-var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it ends after its timeout")
+var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it cannot be closed and will expire after its timeout")
 
 // endTimeout limits the attempt at one server.
 const endTimeout = 2 * time.Second

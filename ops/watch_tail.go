@@ -56,7 +56,7 @@ type Tail struct {
 // Most programs should use Changes in package ops/watch instead.
 func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail, error) {
 	if len(paths) == 0 {
-		return nil, wrapError("watch", "", fmt.Errorf("%w: none is given", ErrBadPath))
+		return nil, wrapError("watch", "", fmt.Errorf("%w: at least one path is required", ErrBadPath))
 	}
 	for _, p := range paths {
 		if err := CheckPath(p); err != nil {

@@ -35,7 +35,7 @@ func (c *Conn) createWithParents(ctx context.Context, shown string, op wire.Mult
 	return "", wrapError("create", shown, err)
 }
 
-var errParentsChanged = errtext.New(ErrNoNode, "other clients create and delete its parents again and again")
+var errParentsChanged = errtext.New(ErrNoNode, "other clients keep creating and deleting its parent znodes")
 
 // createAtOnce creates a znode and its missing parents in one transaction. The paths include the chroot.
 func (c *Conn) createAtOnce(ctx context.Context, op wire.MultiOp, acl []wire.ACL) (string, error) {
@@ -65,7 +65,7 @@ func (c *Conn) createAtOnce(ctx context.Context, op wire.MultiOp, acl []wire.ACL
 	case errors.Is(err, ErrNoNode), errors.Is(err, ErrNodeExists) && refused.Index < last:
 		return "", errParentsChanged
 	case errors.Is(err, ErrNoAuth) && refused.Index > 0:
-		reason := errtext.New(ErrNoAuth, "not authorized: its missing parents would get an ACL that lets this session create no children, so nothing is created")
+		reason := errtext.New(ErrNoAuth, "not authorized: the ACL for the missing parents would not allow this session to create children, so nothing was created")
 		return "", &RefusedError{refused.Index, reason}
 	}
 	return "", refused.Err

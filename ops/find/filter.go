@@ -66,7 +66,7 @@ func (f *Filter) Path(text string) error {
 	case strings.IndexAny(text, "/*?[") != 0:
 		return fmt.Errorf("%q matches no path: begin it with / or *", text)
 	case err != nil:
-		return fmt.Errorf("%q is no pattern: %w", text, errors.Unwrap(err))
+		return fmt.Errorf("%q is not a valid pattern: %w", text, errors.Unwrap(err))
 	case strings.Trim(text, "/*") != "" || text == "/":
 		f.byPath = append(f.byPath, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
 	default: // only limits the depth, so negate twice to keep SelectsAll true

@@ -78,7 +78,7 @@ func (r *Reader) Line() ([]byte, error) {
 // checkCROnly rejects text that appears to be a single line because it uses CR-only line endings.
 func (r *Reader) checkLast(line []byte) error {
 	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
-		return r.refuse(ErrText, `ends with CR alone, as old Macs save it: `+convertLineEnds.With())
+		return r.refuse(ErrText, `ends with CR alone (classic Mac OS line endings): `+convertLineEnds.With())
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func (r *Reader) skipMark() error {
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
-		return r.refuse(ErrText, `contains a NUL, so this is no text, or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
+		return r.refuse(ErrText, `contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
 	case r.utf16 && bytes.ContainsRune(line, utf8.RuneError):
 		return r.refuse(ErrText, "is not valid UTF-16: the text is damaged or cut off")
 	case r.UTF8 && !utf8.Valid(line):

@@ -117,7 +117,7 @@ func (c Condition) Check(opts Options) error {
 	case c.field == "event" && (!slices.ContainsFunc(AllKinds(), fulfils) || (isEquality && !slices.Contains(AllKinds(), Kind(c.operand)))):
 		return bad("the events are created, changed, deleted, children, denied and gap")
 	case c.field == "path" && !isEquality && c.op != "~":
-		return bad("a path is no number: use =, != or ~")
+		return bad("paths cannot be compared numerically: use =, != or ~")
 	case c.field == "path" && c.op == "=" && !opts.reports(c.operand):
 		return bad("the watch reports no znode with this path; give the whole path, and -r for one below PATH")
 	}

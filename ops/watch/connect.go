@@ -60,7 +60,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 			}
 		}
 	}
-	w.reportReachability(false, "a server is there again")
+	w.reportReachability(false, "a server is reachable again")
 	events := w.compare(reads, tail.Seen())
 	w.looks = pollSchedule{}
 	w.looks.recordPoll(w.nodes)
@@ -111,7 +111,7 @@ func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Co
 			return conn, nil
 		case refused > 1 && synced && conn.Seen() < seen:
 			w.reportedUnreachable = true // force the next message, even if no outage was reported
-			w.reportReachability(false, "the servers have lost their data, or are others; comparing with what they have")
+			w.reportReachability(false, "the servers have lost their data or belong to a different ensemble; comparing with their current state")
 			w.reportedUpTo.Zxid, w.readUpTo = 1, 0
 			return conn, nil
 		}

@@ -143,7 +143,7 @@ func (t *translation) set() error {
 			return nil
 		}
 	}
-	return errors.New(`a "[" has no "]"`)
+	return errors.New(`missing closing "]"`)
 }
 
 // bracketItem translates one character, range or class in a bracket expression.
@@ -152,7 +152,7 @@ func (t *translation) member() error {
 		return t.class()
 	}
 	if t.skip("[.") || t.skip("[=") {
-		return errors.New(`"[." and "[=" depend on a locale`)
+		return errors.New(`"[." and "[=" are not supported, because they depend on the locale`)
 	}
 	low, err := t.character()
 	if err != nil || t.rest == "-" || strings.HasPrefix(t.rest, "-]") || !t.skip("-") {
@@ -174,5 +174,5 @@ func (t *translation) class() error {
 			return nil
 		}
 	}
-	return errors.New(`"[:" begins no class such as [:digit:]`)
+	return errors.New(`"[:" must start a character class such as [:digit:]`)
 }

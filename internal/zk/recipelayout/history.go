@@ -62,7 +62,7 @@ type History struct {
 }
 
 // ErrNoHistory means that a history znode contains some other kind of data.
-var ErrNoHistory = errors.New("the znode has data that is no history of runs")
+var ErrNoHistory = errors.New("the znode does not contain a valid run history")
 
 // ParseHistory parses the value of a history. An empty one has no runs.
 func ParseHistory(data []byte) (History, error) {

@@ -31,7 +31,7 @@ func (t *Tally) AddSubtrees(flag, text, nothing string) {
 	}
 	miss := fmt.Sprintf("%s %s matches %s", flag, text, nothing)
 	if list().MatchString(text) {
-		miss += ": a pattern is no list, so give each subtree its own " + flag
+		miss += ": a pattern cannot list several paths, so give each subtree its own " + flag
 	}
 	s := t.Add(miss)
 	t.mu.Lock()

@@ -14,9 +14,9 @@ const safeSessionTimeout = 10 * time.Second
 func WhyShort(wanted, granted time.Duration) string {
 	switch {
 	case wanted > 0 && granted > wanted:
-		return fmt.Sprintf("the servers do not grant a session timeout of %v, but %v: their minimum, two ticks unless configured otherwise", wanted, granted)
+		return fmt.Sprintf("the servers do not grant a session timeout of %v; using their minimum of %v (two ticks by default)", wanted, granted)
 	case granted < safeSessionTimeout:
-		return fmt.Sprintf("a session timeout of %v is short: an election among the servers may take longer, and the command is ended then", granted)
+		return fmt.Sprintf("a session timeout of %v is short: if a ZooKeeper leader election takes longer, the command will be terminated", granted)
 	}
 	return ""
 }
