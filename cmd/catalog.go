@@ -19,15 +19,16 @@ import (
 	"github.com/zooctl/zooctl/cmd/znode"
 )
 
-// ownCatalog lists the commands of this package, but for help, which every tree has.
+// ownCatalog lists the commands of this package, except help, which newRoot always adds.
 var ownCatalog = catalog.List{{Name: "completion", New: newCompletion}, {Name: "version", New: newVersion}}
 
 func allCommands() catalog.List {
 	return slices.Concat(znode.Catalog, coord.Catalog, work.Catalog, cluster.Catalog, admin.Catalog, repl.Catalog, browse.Catalog, zkcli.Catalog, ownCatalog)
 }
 
-// commandsFor returns the command that the line of a names. A line with another word in that place, such as
-// help, an alias or a typing error, gets all commands.
+// commandsFor returns the top-level commands to build for the current command line. If the line starts with a
+// command's exact name, only that command is needed. For any other word, such as help, an alias or a typo, it
+// returns all commands.
 func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	all := allCommands()
 	at := token.CommandWord(root, a.Line.Words)

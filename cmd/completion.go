@@ -74,18 +74,19 @@ bash needs nothing else. zsh needs compinit first.`,
 	cmd.Flags().StringVar(&begun.line, "line", "", "")
 	cmd.Flags().StringVar(&begun.word, "word", "", "")
 	cmd.Flags().IntVar(&begun.width, "width", 0, "")
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = true }) // for the script
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = true }) // only the completion script uses them
 	return cmd
 }
 
-// bashLine is a bash command line at the moment of a Tab.
+// bashLine describes a bash command line at the moment Tab is pressed.
 type bashLine struct {
 	line  string // the text before the cursor
-	word  string // its end, which bash replaces: for bash, words begin at ":" and "=", too
+	word  string // the suffix of line that bash replaces; bash also splits words at ":" and "="
 	width int    // the terminal's width, if bash only lists the suggestions
 }
 
-// completeBash prints one suggestion per line. It fails if a file name can follow.
+// completeBash prints one suggestion per line. If there are none and the word may be a file name, it fails so
+// that the script falls back to file completion.
 func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	words, raw := shell.Begun(t.line)
 	for i, word := range words[:len(words)-1] {
@@ -105,9 +106,9 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	return err
 }
 
-// answers returns the suggestions that bash inserts or lists.
+// candidates formats the suggestions for bash to insert or list. raw is the current word as typed.
 func (t bashLine) answers(raw string, list []shell.Suggestion) []string {
-	kept, ok := strings.CutSuffix(raw, t.word) // stays as it was typed
+	kept, ok := strings.CutSuffix(raw, t.word) // the prefix that bash does not replace
 	if !ok {
 		return nil
 	}
@@ -127,9 +128,9 @@ func (t bashLine) answers(raw string, list []shell.Suggestion) []string {
 			line := s.Text + strings.Repeat(" ", longest-render.Width(s.Text)) + "  (" + s.Description + ")"
 			answers = append(answers, render.Truncate(line, t.width-1))
 			continue
-		case quote != "" && strings.HasSuffix(text, quote): // bash takes this one for the end of the quote
+		case quote != "" && strings.HasSuffix(text, quote): // bash mistakes this character for the closing quote
 			text += quote
-		case !s.Open && quote == "": // else bash closes the quote
+		case !s.Open && quote == "": // inside quotes, bash adds the closing quote itself
 			text += " "
 		}
 		answers = append(answers, strings.TrimPrefix(text, kept))

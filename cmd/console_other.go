@@ -2,5 +2,5 @@
 
 package cmd
 
-// enableEscapes does nothing: every terminal of this system takes escape sequences.
+// enableEscapes does nothing, because terminals on this system always interpret escape sequences.
 func enableEscapes() (restore func()) { return func() {} }

@@ -2,12 +2,12 @@ package cmd
 
 import "golang.org/x/sys/windows"
 
-// enableEscapes makes the console take the escape sequences of colours and the cursor, in place of showing them.
+// enableEscapes makes the console interpret colour and cursor escape sequences instead of printing them.
 func enableEscapes() (restore func()) {
 	for _, console := range []windows.Handle{windows.Stdout, windows.Stderr} { // both are the same screen
 		var usual uint32
 		if windows.GetConsoleMode(console, &usual) == nil {
-			_ = windows.SetConsoleMode(console, usual|windows.ENABLE_PROCESSED_OUTPUT|windows.ENABLE_VIRTUAL_TERMINAL_PROCESSING) // every Windows that Go runs on has it
+			_ = windows.SetConsoleMode(console, usual|windows.ENABLE_PROCESSED_OUTPUT|windows.ENABLE_VIRTUAL_TERMINAL_PROCESSING) // available on every Windows version that Go supports
 			return func() { _ = windows.SetConsoleMode(console, usual) }
 		}
 	}

@@ -1,10 +1,12 @@
-// Package cmd puts the program together: it makes the tree of commands from the packages below it
-// and runs the line that the program was started with.
+// Package cmd assembles zooctl's command tree from its subpackages. [Main] runs the program, and [Tree]
+// returns the commands for documentation generators.
 //
-// Each group of commands has a package, such as znode, coord or work. The groups share package cli and never
-// import each other. A command has a file of its own, named by its path. The command line and the shell both
-// run commands through cli.App.Run.
+// Each command group has a package, such as znode, coord or work. The groups share package cli and never
+// import each other. Each command is in a file named after its command path. Both Main and the interactive
+// shell run commands through cli.App.Run.
 //
-// Constructing a command touches nothing, neither a server nor a file nor the environment, so that
-// help and the generated documents need none of them. Only package main exits.
+// Constructing a command accesses no server, file or environment variable, so help and the generated
+// documentation need none of them. Only package main calls os.Exit.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package cmd

@@ -66,7 +66,7 @@ Without a name, help lists the commands and topics. At the prompt of the shell i
 			}
 			at := cmd.Root()
 			if len(args) > 0 {
-				at = Tree() // with what only a shell can run
+				at = Tree() // includes the shell-only commands
 			}
 			for _, word := range args {
 				i := slices.IndexFunc(at.Commands(), func(c *cobra.Command) bool { return c.Name() == word || c.HasAlias(word) })
@@ -123,11 +123,11 @@ func (p *helpPage) command(cmd *cobra.Command) {
 	p.prose("\nMore in 'zooctl help …': " + strings.Join(relatedPages(cmd), ", "))
 }
 
-// longText is the Long of a command, in the parts that help shows in different places.
+// longText is a command's Long description, split into the sections of its help page.
 type longText struct {
 	purpose   string // the first paragraph
 	details   string
-	exitCodes string // the lines after "Exit codes:", for the codes with a meaning of their own in this command
+	exitCodes string // the lines after "Exit codes:", which give command-specific meanings
 }
 
 func splitLong(long string) (text longText) {
@@ -136,7 +136,7 @@ func splitLong(long string) (text longText) {
 	return text
 }
 
-// relatedPages returns the names of the pages that explain what cmd shares with other commands.
+// relatedPages returns the help pages that cmd's page refers to: its command group and the relevant topics.
 func relatedPages(cmd *cobra.Command) (names []string) {
 	if cmd.Parent().HasParent() {
 		names = append(names, cli.CommandName(cmd.Parent()))
@@ -183,7 +183,7 @@ func (p *helpPage) commands(cmd *cobra.Command) {
 	}
 }
 
-// codes adds the meaning of each of the codes, or of all there are.
+// codes adds the meanings of the exit codes in only, or of all exit codes if only is nil.
 func (p *helpPage) codes(only []int) {
 	const column = 9
 	for _, c := range exit.Meanings {
@@ -193,7 +193,7 @@ func (p *helpPage) codes(only []int) {
 		if c.Code == cli.SignalBase {
 			number, meaning, _ := strings.Cut(c.Meaning, ": ")
 			if only != nil && !slices.Contains(only, exit.CannotRun) {
-				meaning, _, _ = strings.Cut(meaning, ";") // it runs no command
+				meaning, _, _ = strings.Cut(meaning, ";") // omit the part about child processes; this command runs none
 			}
 			p.item(number, column, meaning)
 			continue

@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// commandFlags adds the flags of cmd. Those of its usage line and examples are the common ones, and come first.
+// commandFlags adds the flags of cmd. Flags that appear in its usage line or examples are listed first.
 func (p *helpPage) commandFlags(cmd *cobra.Command) {
-	const shortList = 6 // needs no second heading
+	const shortList = 6 // up to this many flags share one heading
 	all, common := cmd.LocalFlags(), shownFlags(cmd)
 	var elsewhere []string
 	for _, t := range topicsOf(cmd) {
@@ -44,7 +44,7 @@ func (p *helpPage) commandFlags(cmd *cobra.Command) {
 	}
 }
 
-// shownFlags returns the own flags of cmd that its usage line and examples have, in that order.
+// shownFlags returns the local flags that appear in cmd's usage line and examples, in order of appearance.
 func shownFlags(cmd *cobra.Command) (shown []*pflag.Flag) {
 	endOfCall := regexp.MustCompile(` (--|\||&&|\|\|) |; `)
 	calls := []string{cmd.Use}
@@ -66,7 +66,8 @@ func shownFlags(cmd *cobra.Command) (shown []*pflag.Flag) {
 	return shown
 }
 
-// globalFlags adds the flags of every command: those for identities and TLS, or the others.
+// globalFlags adds the global authentication and TLS flags if auth is set, and the remaining global flags
+// otherwise.
 func (p *helpPage) globalFlags(root *cobra.Command, auth bool) {
 	all := root.PersistentFlags()
 	flags := namedFlags(all, []string{"servers", "context", "cluster", "output", "yes", "auth", "tls"})
@@ -113,8 +114,9 @@ func flagColumn(flags []*pflag.Flag) int {
 	return column
 }
 
-// describeFlag returns a flag as it is typed, and its description with the default. The backquotes in a usage
-// name the value. A usage whose sentence has no place for that begins with it: "`TIME`: wait at most this long".
+// describeFlag returns a flag's syntax and its description, including the default. pflag takes the value's
+// placeholder from the backquoted word in the usage string. If that word is only a prefix, as in "`TIME`:
+// wait at most this long", it is removed from the description.
 func describeFlag(f *pflag.Flag) (term, meaning string) {
 	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
 	alone.AddFlag(f)

@@ -37,7 +37,7 @@ func (p *helpPage) prose(text string) {
 	flush()
 }
 
-// hanging adds text after a label, and continues it below its own beginning.
+// hanging adds a label followed by text, wrapped with a hanging indent.
 func (p *helpPage) hanging(label, text string) {
 	indent := render.Width(label)
 	for _, line := range render.Wrap(text, p.width-indent) {
@@ -46,7 +46,8 @@ func (p *helpPage) hanging(label, text string) {
 	}
 }
 
-// item adds a term with its meaning, which starts in a column. A longer term gets its own line.
+// item adds a term and its meaning, which starts at the given column. A term that does not fit gets its own
+// line.
 func (p *helpPage) item(term string, column int, meaning string) {
 	column = min(column, p.width/2)
 	if render.Width(term)+3 > column {
@@ -86,15 +87,15 @@ func (p *helpPage) example(line string) {
 	p.WriteString(line + "\n")
 }
 
-// comment adds a comment of sh or YAML on lines of its own.
+// comment adds text as wrapped "#" comment lines.
 func (p *helpPage) comment(indent, text string) {
 	for _, line := range render.Wrap(strings.TrimLeft(text, "# "), p.width-len(indent)-2) {
 		p.WriteString(indent + "# " + line + "\n")
 	}
 }
 
-// breakPoint returns where to break a line for sh, and what is there: a comment (#), a space between
-// words, or the inside of a word, with its open quote or 0.
+// breakPoint returns the offset at which to break a shell command. kind is '#' at a comment and ' ' between
+// words. Inside a word it is the open quote character, or 0 if the text is unquoted.
 func breakPoint(line string, width int) (at int, kind rune) {
 	start := len(line) - len(strings.TrimLeft(line, " "))
 	var quote rune

@@ -20,7 +20,7 @@ var promptKeys = [][2]string{
 	{"Ctrl-D", "leave the shell"},
 }
 
-// prompt is what help shows at the shell's prompt. It fits a window of 24 rows.
+// prompt adds the page that "help" shows at the shell's prompt. It fits a window of 24 rows.
 func (p *helpPage) prompt(*cli.App, *cobra.Command) {
 	const column = 18
 	p.prose(`Type commands without the word zooctl: ls, get, set, create, rm, watch, lock. cd changes the

@@ -2,7 +2,7 @@ package cmd
 
 import "github.com/zooctl/zooctl/cmd/internal/data/location"
 
-// This file has the texts of the topics.
+// This file contains the texts of the help topics.
 
 const flagsHelp = `Every command takes these flags, before or after its name. zooctl picks the ensemble in this order:
 

@@ -11,13 +11,13 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// topic is a page of help on what several commands share.
+// topic is a help page about a subject common to several commands.
 type topic struct {
 	name, title string
 	text        string
-	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds what follows the text
-	concerns    func(*cobra.Command) bool                          // selects the commands whose pages refer to it without spec.Topic
-	flags       []string                                           // of those commands; their pages only name them
+	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds generated content after text
+	concerns    func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.Topic
+	flags       []string                                           // flags documented here instead of on those commands' pages
 }
 
 var topics = []topic{

@@ -22,12 +22,13 @@ func Main(args []string) int {
 	return mainLine(args, false)
 }
 
-// A lock, a semaphore or a membership that is held for a script has a process of its own.
+// Register the entry point of the holder, the background process that keeps a lock, semaphore permit or group
+// membership on behalf of a script.
 var _ = reexec.Register(subprocess.HolderRole, func() int { return mainLine(os.Args[1:], true) })
 
-// mainLine runs the command line of this process. background is set in the background process of a hold.
+// runMain runs this process's command line. background is true in a holder process.
 func mainLine(args []string, background bool) int {
-	debug.SetGCPercent(200) // most commands end before there is anything to collect
+	debug.SetGCPercent(200) // most commands exit before a collection is needed
 	defer enableEscapes()()
 	program := cli.New(nil, nil, nil, os.Getenv, newRoot)
 	app := program.Nested(cli.Streams{
@@ -35,7 +36,7 @@ func mainLine(args []string, background bool) int {
 		Terminal: isTerminal(os.Stdout), CanPrompt: isTerminal(os.Stdin) && isTerminal(os.Stderr),
 	})
 	app.Shell.Background = background
-	defer app.Shell.DieIfInterrupted() // last
+	defer app.Shell.DieIfInterrupted() // must run after the cleanup deferred below
 	ctx, stop := app.Shell.Listen(context.Background())
 	defer stop()
 	defer app.Shell.Close()

@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/monitoring"
 )
 
-// failAsPlugin makes usage errors with -o nagios exit as UNKNOWN. Nagios shows the first line of stdout, and
-// takes exit codes above 3 for a missing plugin.
+// failAsPlugin makes usage errors exit as UNKNOWN under -o nagios. Nagios shows the first line of stdout and
+// treats exit codes above 3 as a missing plugin.
 func failAsPlugin(a *cli.App, cmd *cobra.Command) {
 	explain := func(err error) error {
 		if err == nil || token.LineOf(cmd).Value("output") != monitoring.FormatNagios {

@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// newRoot returns the tree of commands for the line of a, or the whole tree if a has no line. It
-// touches nothing: a tree is used for one line only.
+// newRoot builds the command tree for a's command line, or the complete tree if there is none. It does no
+// I/O. Each tree is used for a single invocation.
 func newRoot(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "zooctl",
@@ -21,7 +21,7 @@ func newRoot(a *cli.App) *cobra.Command {
 		Long:  "Read and change znodes, coordinate jobs across machines, and run ensembles for tests.",
 		Example: `  zooctl demo
   zooctl -z zk1:2181,zk2:2181/app ls /`,
-		SilenceErrors:     true, // App.Run reports
+		SilenceErrors:     true, // App.Run prints errors
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.Begin(cmd) },
@@ -70,7 +70,8 @@ const (
 	addIdentity    hints.Hint = "`addauth SCHEME @FILE` adds an identity to its session"
 )
 
-// flagsAlone is the error of a line in a shell that has flags and no command. The next line would run without them.
+// missingCommandError returns the error for a shell line that has flags but no command. The user probably
+// expects the flags to apply to later lines, which they do not.
 func flagsAlone(a *cli.App, root *cobra.Command) error {
 	hint := "put the flag on a command, or start the shell with it"
 	if a.Line.Ensemble.Count() > 0 {
@@ -84,8 +85,7 @@ func flagsAlone(a *cli.App, root *cobra.Command) error {
 // App is the input, output and settings of one command line.
 type App = cli.App
 
-// Tree returns the commands for a program that writes documents about them. It
-// is not for running.
+// Tree returns the complete command tree for documentation generators. The commands must not be run.
 func Tree() *cobra.Command {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	a.Shell.InShell = true
@@ -95,7 +95,7 @@ func Tree() *cobra.Command {
 // Synopsis returns the usage line of a command of Tree.
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
-// Topics returns the pages of help that explain no command, by name.
+// Topics returns the text of each help topic, keyed by name.
 func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	root, pages := newRoot(&a), map[string]string{}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// build describes this program.
+// buildInfo describes how this binary was built.
 type build struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision,omitempty"`
@@ -37,7 +37,7 @@ func newVersion(a *cli.App) *cobra.Command {
 	}
 }
 
-// thisBuild reads what the linker has stamped.
+// readBuildInfo returns the version information embedded in the binary.
 func thisBuild() build {
 	b := build{Version: "dev", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()

@@ -6,34 +6,33 @@ import (
 	"sync"
 )
 
-// maxPending limits the output that waits to be shown above the typed line, in bytes. A command that writes
-// more has to wait.
+// maxPending is the number of bytes of background output that may be buffered before writers block.
 const maxPending = 64 << 10
 
-// maxHeld is that limit while a page fills the window, which may last for hours.
+// maxHeld replaces maxPending while a full-screen command runs, which may be for hours.
 const maxHeld = 16 << 20
 
-// backgroundOutput shows the output of background commands in whole lines: at once, or above the typed line, which the
-// editor then draws again.
+// backgroundOutput prints the output of background commands in whole lines. If the user is editing a line,
+// the output appears above it and the editor redraws the line.
 type backgroundOutput struct {
 	out  io.Writer
 	busy func() bool // a command uses the terminal
 
 	mu              sync.Mutex
 	pending         []byte
-	holds           int           // while above 0, a page fills the window
-	interruptEditor func()        // interrupts the editor, which then calls edit; nil while no line is typed
+	holds           int           // number of active HoldBeside calls
+	interruptEditor func()        // makes the editor erase its line and flush via setInterrupt; nil when not editing
 	flushed         chan struct{} // closed at the next flush
 }
 
-// Beside returns the writer for the output of background commands. Several goroutines may use it until the
-// shell ends.
+// Beside returns the writer for background output, which is printed without disturbing the line being edited.
+// It is safe for concurrent use until the shell exits.
 func (s *Shell) Beside() io.Writer {
 	s.once.Do(func() { s.beside = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
 	return s.beside
 }
 
-// HoldBeside keeps the output of [Shell.Beside] off the terminal until release is called, which shows it.
+// HoldBeside buffers the output of [Shell.Beside] until release is called.
 func (s *Shell) HoldBeside() (release func()) {
 	s.Beside()
 	w := s.beside
@@ -49,7 +48,7 @@ func (s *Shell) HoldBeside() (release func()) {
 	}
 }
 
-// Write shows b, or keeps it until the editor asks for it.
+// Write prints b, or buffers it while the terminal is in use. It blocks if the buffer is full.
 func (w *backgroundOutput) Write(b []byte) (int, error) {
 	w.mu.Lock()
 	w.pending = append(w.pending, b...)

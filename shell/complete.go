@@ -11,34 +11,35 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// keyTimeout is the longest time that a key waits for computed suggestions. Suggestions from a server are
-// shown when they arrive: see [Later].
+// keyTimeout is how long a key press waits for suggestions before the line is drawn without them. See also
+// [Later].
 const keyTimeout = 8 * time.Millisecond
 
-// laterKey is the key of a context's function that [Later] calls.
+// laterKey is the context key for the function that [Later] calls.
 type laterKey struct{}
 
-// Later tells the shell that a call of Complete is about to wait, for example for a server. The shell then
-// shows the key without suggestions, and adds them later.
+// Later tells the shell that [Shell.Complete] is about to block, for example on a server. The shell then
+// draws the line immediately and adds the suggestions when they arrive. ctx is the context passed to
+// Complete.
 func Later(ctx context.Context) {
 	if release, ok := ctx.Value(laterKey{}).(func()); ok {
 		release()
 	}
 }
 
-// completer finds suggestions for the line editor, in the background if they take time. Only the editor's
-// goroutine calls suggest. There is one pending question at a time; a new one cancels it.
+// completer computes suggestions for the line editor in the background. Only the editor's goroutine calls
+// suggest. At most one request is pending; a new request cancels the previous one.
 type completer struct {
 	ctx       context.Context
 	ask       func(ctx context.Context, words []string) []Suggestion
 	wake      func()        // makes the editor redraw
-	callToken chan struct{} // holds a token during a call of Complete
+	callToken chan struct{} // a semaphore held during each call to Complete
 	wg        sync.WaitGroup
 
 	mu          sync.Mutex
-	pendingLine string // the line of the pending question, or ""
+	pendingLine string // the line of the pending request, or ""
 	cancel      context.CancelFunc
-	lateAnswer  *answer // came after its key was shown
+	lateAnswer  *answer // a result that arrived after the line was drawn
 	outdated    bool    // the shown suggestions must be computed again
 	hidden      bool    // show nothing until the next key
 
@@ -49,7 +50,7 @@ type completer struct {
 	sourceSuggestions []Suggestion // the suggestions from which shown was made
 }
 
-// answer contains the suggestions for a line.
+// completionResult contains the suggestions for a line.
 type answer struct {
 	line string
 	list []Suggestion
@@ -59,13 +60,14 @@ func newCompleter(ctx context.Context, ask func(context.Context, []string) []Sug
 	return &completer{ctx: ctx, ask: ask, wake: wake, callToken: make(chan struct{}, 1), cancel: func() {}}
 }
 
-// forget drops the suggestions and the pending question, because a command may change the answers.
+// reset discards the suggestions and cancels the pending request, because running a command may invalidate
+// them.
 func (c *completer) forget() {
 	c.cancelPending()
 	c.shownFor, c.shown, c.sourceSuggestions = "", nil, nil
 }
 
-// invalidate makes the completer compute the shown suggestions again. They stay until the answer comes.
+// invalidate triggers a recomputation of the suggestions. The old ones stay visible until it finishes.
 func (c *completer) invalidate() {
 	c.mu.Lock()
 	c.outdated = true
@@ -81,7 +83,7 @@ func (c *completer) hide() {
 	c.wake()
 }
 
-// cancelPending cancels the pending question. Its answer must not make the editor redraw.
+// cancelPending cancels the pending request, so that its result causes no redraw.
 func (c *completer) cancelPending() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -89,7 +91,7 @@ func (c *completer) cancelPending() {
 	c.pendingLine, c.lateAnswer, c.outdated, c.hidden = "", nil, false, false
 }
 
-// awaitIdle waits until there is no pending question. It returns false if ctx ends before.
+// awaitIdle waits until no call to Complete is running. It returns false if ctx is done.
 func (c *completer) awaitIdle(ctx context.Context) bool {
 	select {
 	case c.callToken <- struct{}{}:
@@ -99,7 +101,7 @@ func (c *completer) awaitIdle(ctx context.Context) bool {
 	return ctx.Err() == nil
 }
 
-// close cancels the pending question and waits for its end.
+// close cancels the pending request and waits for it to return.
 func (c *completer) close() {
 	c.forget()
 	c.wg.Wait()
@@ -133,7 +135,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	return c.shown
 }
 
-// isOutdated reports whether the shown suggestions must be computed again, or have been.
+// isOutdated reports whether the visible suggestions were invalidated or a newer result has arrived.
 func (c *completer) isOutdated() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -147,7 +149,7 @@ func (c *completer) isHidden() bool {
 	return c.hidden
 }
 
-// isAsked reports whether there is a pending question for a line.
+// isPending reports whether a request for line is pending.
 func (c *completer) isAsked(line string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -165,7 +167,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 		c.lateAnswer = nil
 		outdated := c.outdated
 		c.mu.Unlock()
-		if outdated { // one wake-up may stand for the answer and a later change
+		if outdated { // the wake-ups for the result and for a later invalidation may have been coalesced
 			c.wake()
 		}
 		return lateAnswer.list, true
@@ -195,7 +197,7 @@ type completionRequest struct {
 	abandoned bool // the editor no longer waits for it
 }
 
-// startRequest cancels the pending question and starts another one.
+// startRequest cancels the pending request and starts a new one.
 func (c *completer) startRequest(line string, words []string) *completionRequest {
 	c.cancelPending()
 	q := &completionRequest{done: make(chan struct{}), later: make(chan struct{})}
@@ -203,7 +205,7 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 	c.mu.Lock()
 	c.pendingLine, c.cancel = line, cancel
 	c.mu.Unlock()
-	c.wg.Go(func() { // ends when Complete returns, which cancel ends early
+	c.wg.Go(func() { // exits when Complete returns; cancel makes it return early
 		defer close(q.done)
 		if !c.acquireToken(ctx) {
 			return
@@ -217,7 +219,7 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 	return q
 }
 
-// acquireToken waits for the token of turn. It returns false if ctx ends before.
+// acquireToken acquires callToken. It returns false if ctx is done first.
 func (c *completer) acquireToken(ctx context.Context) bool {
 	select {
 	case c.callToken <- struct{}{}:
@@ -231,7 +233,7 @@ func (c *completer) acquireToken(ctx context.Context) bool {
 	return true
 }
 
-// storeAnswer stores an answer if the question was not cancelled. It reports whether the editor must redraw.
+// storeResult stores a request's result unless it was cancelled. It reports whether the editor must redraw.
 func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line string, list []Suggestion) (wake bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -247,10 +249,12 @@ func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line 
 	return q.abandoned
 }
 
-// suggests returns the texts that replace the end of the raw word: go-prompt replaces the text after the last
-// blank, even within quotes. Suggestions with control characters are left out, since they cannot be typed and
-// must not reach the terminal. Suggestions that do not begin like the word are used only if there are no
-// others.
+// toMenu converts suggestions for the word typed as raw into menu entries, and returns the source of each
+// entry. An entry contains only the text after raw's last space, because go-prompt replaces from there, even
+// inside quotes.
+//
+// Suggestions with control characters are dropped: they cannot be typed and must not reach the terminal.
+// Suggestions that do not start with the word are used only if there are no others.
 func suggests(list []Suggestion, raw string) (texts []prompt.Suggest, meant []Suggestion) {
 	cut := strings.LastIndexByte(raw, ' ') + 1
 	var others []prompt.Suggest
@@ -273,7 +277,8 @@ func suggests(list []Suggestion, raw string) (texts []prompt.Suggest, meant []Su
 	return texts, meant
 }
 
-// commonPart returns what a line lacks of the beginning that all its suggestions have, if there are several.
+// commonPart returns the text to append to line to reach the common prefix of its suggestions. It returns ""
+// unless there are at least two.
 func (c *completer) commonPart(line string) string {
 	if c.shownFor != line || len(c.shown) < 2 {
 		return ""

@@ -1,16 +1,16 @@
-// Package shell reads lines, splits them into words and runs them. On a terminal it has a line editor with
-// history and completion. The caller provides the functions that run and complete words.
+// Package shell implements a command shell with a line editor, history and completion. The caller fills in a
+// [Shell] with functions that run and complete commands, and then calls [Shell.Interactive], [Shell.Lines] or
+// [Shell.Eval].
 //
 // Guarantees:
 //
-//   - The terminal has its original settings while a command runs, and after the
-//     shell has ended in any way.
-//   - Ctrl-C stops the running command or clears the typed line, but does not end
-//     the shell. After SIGTERM, SIGHUP or the loss of the terminal, Interactive
-//     returns, so that its caller can clean up.
-//   - Completion never delays a key: suggestions that take time are shown when they
-//     arrive.
-//   - In input that is not typed, the first line that fails ends the shell.
+//   - The terminal has its original settings while a command runs, and after the shell exits for any reason.
+//   - Ctrl-C stops the running command or clears the line, but does not exit the shell. On SIGTERM, SIGHUP or
+//     loss of the terminal, Interactive returns so that its caller can clean up.
+//   - Completion never delays typing: slow suggestions are shown when they arrive.
+//   - With non-interactive input, the shell stops at the first failing line.
 //
-// The package contains no commands, expands no variables or patterns, and never exits the program.
+// The package defines no commands, expands no environment variables or globs, and never exits the process.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package shell

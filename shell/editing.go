@@ -11,14 +11,14 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// editing is the state of the keys that the library lacks.
+// editing holds the state of the editing features that go-prompt lacks.
 type editing struct {
-	cut         string // for Ctrl-Y
-	afterCut    string // the line after the last cut; the next cut from this line adds to it
-	argument    string // what Alt-. has inserted
-	afterAlt    string // the line after that
-	argumentAt  int    // the index of its line in the history
-	menuClosed  bool   // by Esc, until the line changes
+	cut         string // the kill buffer, inserted by Ctrl-Y
+	afterCut    string // the line after the last cut; if it is unchanged, the next cut extends the kill buffer
+	argument    string // the word that Alt-. last inserted
+	afterAlt    string // the line after that insertion
+	argumentAt  int    // the history index that argument came from
+	menuClosed  bool   // Esc closed the menu; reset when the line changes
 	seen        string // the line at the last key
 	draft       string // the line at the last key that was not Up or Down
 	recalled    bool   // the line is from the history
@@ -29,7 +29,7 @@ type editing struct {
 	changes     undoStack
 }
 
-// editingKeys returns the actions of these keys.
+// editingKeys returns the bindings for the synthetic editing keys in keys.go.
 func (e *editor) editingKeys() []prompt.ASCIICodeBind {
 	var binds []prompt.ASCIICodeBind
 	for key, do := range map[string]func(*prompt.Buffer){
@@ -70,7 +70,7 @@ func (e *editor) cutAround(b *prompt.Buffer, before, after string) {
 	e.afterCut = b.Text()
 }
 
-// cutName cuts the last name of a path before the cursor, or the last word if it is no path.
+// cutName cuts the path component or word before the cursor.
 func (e *editor) cutName(b *prompt.Buffer) {
 	text := b.Document().TextBeforeCursor()
 	kept := strings.LastIndexAny(strings.TrimRight(text, "/ "), "/ ") + 1
@@ -81,19 +81,20 @@ func isNameRune(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) 
 
 func isNoNameRune(r rune) bool { return !isNameRune(r) }
 
-// firstName returns text up to the end of its first letters and digits.
+// firstName returns text up to the end of its first alphanumeric run.
 func firstName(text string) string {
 	return strings.TrimSuffix(text, strings.TrimLeftFunc(strings.TrimLeftFunc(text, isNoNameRune), isNameRune))
 }
 
-// moveWordLeft moves to the start of the previous letters and digits, so it stops within paths and JSON.
+// moveWordLeft moves to the start of the previous alphanumeric run, so it stops inside paths and JSON.
 func moveWordLeft(b *prompt.Buffer) {
 	text := b.Document().TextBeforeCursor()
 	kept := strings.TrimRightFunc(strings.TrimRightFunc(text, isNoNameRune), isNameRune)
 	b.CursorLeft(utf8.RuneCountInString(text[len(kept):]))
 }
 
-// moveWordRight moves past the next letters and digits. At the end of the line it takes them from the hint.
+// moveWordRight moves past the next alphanumeric run. At the end of the line, it accepts one word of the
+// history hint.
 func (e *editor) moveWordRight(b *prompt.Buffer) {
 	b.InsertText(firstName(e.hintAfter(b)), false, true)
 	b.CursorRight(utf8.RuneCountInString(firstName(b.Document().TextAfterCursor())))
@@ -169,7 +170,7 @@ func (e *editor) trackChange(doc prompt.Document) {
 	}
 	e.seen = doc.Text
 	e.menuClosed = false
-	if doc.LastKeyStroke() != 0 && e.search == nil { // a line from the history has no key
+	if doc.LastKeyStroke() != 0 && e.search == nil { // go-prompt reports no key for a line recalled from the history
 		e.draft = doc.Text
 		e.offerHistory(doc.Text)
 	}
@@ -195,7 +196,8 @@ func (e *editor) closeMenu(b *prompt.Buffer) {
 	e.seen, e.menuClosed = b.Text(), true
 }
 
-// restOfName returns the part of a name that is after the cursor. A suggestion would repeat it.
+// restOfName returns the part of the current word or path component after the cursor. Completing there would
+// duplicate that text.
 func restOfName(doc *prompt.Document) string {
 	at := len(doc.TextBeforeCursor())
 	if at == len(doc.Text) {
@@ -207,7 +209,7 @@ func restOfName(doc *prompt.Document) string {
 			continue
 		}
 		rest := doc.Text[at:t.to]
-		if at > t.from && t.text == doc.Text[t.from:t.to] { // without quotes, each name of a path completes
+		if at > t.from && t.text == doc.Text[t.from:t.to] { // in an unquoted path, each component is completed separately
 			rest, _, _ = strings.Cut(rest, "/")
 		}
 		return rest

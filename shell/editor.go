@@ -16,15 +16,15 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// minRows is the minimum height of a window for the editor. In a smaller one, the library shows only an error.
+// minRows is the minimum window height for the editor. In a smaller window, go-prompt shows only an error.
 const minRows = 6
 
 // maxSuggestions is the number of visible suggestions.
 const maxSuggestions = 8
 
-// editor is the state of one call of Interactive. It runs the library's editor for each line, because the
-// library's own loop exits the program on a signal. It creates only one, because each opens a file and never
-// closes it.
+// editor holds the state of one call to Interactive. It calls go-prompt's Input once per line, because
+// go-prompt's own loop exits the process on a signal. It reuses a single Prompt, because each Prompt leaks an
+// open file.
 type editor struct {
 	*Shell
 	term         *terminal
@@ -33,22 +33,22 @@ type editor struct {
 	writer       *writer
 	prefix       string // the prompt
 	normalPrompt string // the prompt while there is no search
-	dangerous    bool   // the prompt warns
+	dangerous    bool   // draw the prompt as a warning; see Shell.Warn
 
-	// Only the library's loop and its callbacks use the fields below.
-	text         string // of the typed line
+	// Only go-prompt's loop and its callbacks use the fields below.
+	text         string // the line being edited
 	entered      bool   // Enter has ended the line
-	leaving      bool   // the library's editor returns without a line
+	leaving      bool   // make go-prompt's Input return without submitting the line
 	continuation bool   // the line continues a statement
 	dropped      bool   // Ctrl-C has dropped the statement
 	stopping     bool   // Ctrl-Z was pressed
 	accepted     string // the line after a single suggestion is accepted
-	follow       string // text to insert after it
-	tabbed       string // the line at a Tab that came before the suggestions
-	recalledLine string // what !! has named; the next line begins with it
+	follow       string // text to insert after the accepted suggestion
+	tabbed       string // the line when Tab was pressed, if its suggestions were still pending
+	recalledLine string // the expansion of !! or !N, which prefills the next line
 	size         prompt.WinSize
-	search       *search                  // the search of Ctrl-R, or nil
-	menuStyles   map[string]palette.Style // of the suggestions, by their text in the menu
+	search       *search                  // the active Ctrl-R search, or nil
+	menuStyles   map[string]palette.Style // suggestion styles, by menu text
 	editing
 
 	foreground foreground
@@ -93,7 +93,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 	return e
 }
 
-// read lets the user edit a line. It returns none at the end of the input, and when the shell is to end.
+// read lets the user edit a line. more is false at EOF or when the shell must exit.
 func (e *editor) read(ctx context.Context, continuing bool) (line string, more bool) {
 	e.text = ""
 	e.continuation = continuing
@@ -119,9 +119,9 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		case e.exitStatus() != 0:
 			return "", false
 		case e.entered:
-			return strings.TrimSuffix(fromEditor(line), "\n"), true // Enter stands for a pasted final line break
+			return strings.TrimSuffix(fromEditor(line), "\n"), true // drop the trailing newline of pasted text
 		case e.dropped:
-			fmt.Fprint(e.Out, "\x1b[1A\r\x1b[J") // removes the empty line that the library has drawn
+			fmt.Fprint(e.Out, "\x1b[1A\r\x1b[J") // erase the empty line that go-prompt drew
 			return "", true
 		case !e.leaving: // Ctrl-D
 			return "", false
@@ -167,9 +167,9 @@ func (e *editor) styled(of prompt.Color, text string) palette.Text {
 	return palette.Text{Plain: text}
 }
 
-// leaveLine erases the line and returns from the library's editor, which keeps the text. This is necessary if
-// the size of the window has changed, which the library reads only at its start, or if something must be shown
-// above the line. Terminals wrap the line anew after a resize.
+// leaveLine erases the line and makes go-prompt's Input return; the text is kept for the next call. This is
+// needed to print above the line, and after a resize, because go-prompt reads the window size only when Input
+// starts. The erase uses the new width, since terminals rewrap the line on resize.
 func (e *editor) leaveLine(b *prompt.Buffer) {
 	e.leaving = true
 	columns := int(e.term.GetWinSize().Col)
@@ -177,11 +177,11 @@ func (e *editor) leaveLine(b *prompt.Buffer) {
 	e.writer.eraseLine(cell / columns)
 }
 
-// suggest is the library's completer.
+// suggest is go-prompt's completion callback.
 func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	e.writer.beforeCursor, e.writer.atEnd = doc.TextBeforeCursor(), doc.TextAfterCursor() == ""
 	if doc.Text == "" && doc.LastKeyStroke() == 0 {
-		return nil // with an empty line, the library resets its list
+		return nil // go-prompt passes an empty document to reset its list
 	}
 	e.trackChange(doc)
 	e.updateHint(doc)
@@ -208,7 +208,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	if n == 0 || e.menuClosed || restOfName(&doc) != "" || hasGaps(e.prefix+doc.Text, int(e.size.Col)) {
 		return nil
 	}
-	const margins = 3 // a blank on each side, and the library's scrollbar
+	const margins = 3 // a space on each side, and go-prompt's scrollbar
 	list, separators := shorten(list, doc.TextBeforeCursor(), int(e.size.Col)-width(e.prefix)-margins)
 	e.set(prompt.OptionCompletionWordSeparator(separators))
 	e.menuOpen, e.menuStyles = len(list) > 0, stylesByText(list, e.completer.sourceSuggestions)
@@ -220,8 +220,8 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 	return list
 }
 
-// stylesByText returns the colours of a menu, whose rows were made from sources. The library draws a row without
-// saying which it is.
+// stylesByText maps the text of each menu row to its style. rows[i] corresponds to sources[i]. The text is
+// the key because go-prompt does not tell the writer which row it is drawing.
 func stylesByText(rows []prompt.Suggest, sources []Suggestion) map[string]palette.Style {
 	styles := make(map[string]palette.Style)
 	for i, row := range rows {
@@ -244,9 +244,9 @@ func groupDigits(n int) string {
 	return text
 }
 
-// fitMenu limits the number of suggestions to the rows below the line: with too few rows, the library would clear
-// the screen. It uses the size of the window at the start, like the library: if the list became shorter while
-// a suggestion is selected, the library would panic.
+// fitMenu limits the menu to the rows available below line and returns that limit. A taller menu would make
+// go-prompt clear the screen. Like go-prompt, fitMenu uses the window size from when Input started, because
+// go-prompt panics if the list shrinks while a suggestion is selected.
 func (e *editor) fitMenu(line string) int {
 	used := (width(e.prefix)+width(line))/int(e.size.Col) + 2
 	n := max(0, min(maxSuggestions, int(e.size.Row)-used))
@@ -254,7 +254,7 @@ func (e *editor) fitMenu(line string) int {
 	return n
 }
 
-// set changes an option of the library's editor.
+// set changes a go-prompt option.
 func (e *editor) set(option prompt.Option) {
 	_ = option(e.prompt) // cannot fail
 }
@@ -266,8 +266,9 @@ func width(text string) int {
 	return b.DisplayCursorPosition()
 }
 
-// firstTab types the common beginning of all suggestions. If there is nothing to type, it passes Tab to the
-// library, which selects a suggestion. If the suggestions are not there yet, it waits for a short time.
+// firstTab inserts the common prefix of all suggestions. If there is nothing to insert, it passes Tab to
+// go-prompt, which selects a suggestion. If the suggestions are still pending, it briefly delays further
+// keys.
 func (e *editor) firstTab(b *prompt.Buffer) {
 	defer e.term.release(false)
 	e.menuClosed = false
@@ -293,7 +294,7 @@ func (e *editor) firstTab(b *prompt.Buffer) {
 	e.term.inject("\t")
 }
 
-// tab accepts a single suggestion at once. The library would only select it, and accept it at the next key.
+// tab accepts a unique suggestion immediately. go-prompt would only select it and accept it on the next key.
 func (e *editor) tab(b *prompt.Buffer) {
 	defer e.term.release(false)
 	line := b.Document().TextBeforeCursor()
@@ -325,7 +326,7 @@ func (e *editor) dropStatement(*prompt.Buffer) {
 	}
 }
 
-// accept ends the completed word, unless it may continue.
+// accept appends the space or slash, if any, that follows an accepted suggestion.
 func (e *editor) accept(b *prompt.Buffer) {
 	line := b.Document().TextBeforeCursor()
 	if line == e.accepted && line != "" && b.Document().TextAfterCursor() == "" {

@@ -10,23 +10,23 @@ import (
 	"github.com/zooctl/zooctl/internal/callback"
 )
 
-// foreground passes the signals of an interactive shell to what has the terminal: the line that runs, or the
-// wait for the next one. Lines in the background never get them.
+// foreground routes an interactive shell's signals to the foreground activity: the running command, or the
+// wait for input. Background jobs never receive them.
 type foreground struct {
 	childHasSignals func() bool // may be nil
 
 	mu     sync.Mutex
-	cancel context.CancelFunc // of what is in the foreground, or nil
-	status int                // if not 0, the shell ends with this status
+	cancel context.CancelFunc // cancels the foreground activity; nil if there is none
+	status int                // if nonzero, the shell must exit with this code
 }
 
-// enter returns a context that signals end, until leave is called.
+// enter starts a foreground activity. Signals cancel the returned context until leave is called.
 func (f *foreground) enter(parent context.Context) (ctx context.Context, leave func()) {
 	ctx, cancel := context.WithCancel(parent)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.cancel = cancel
-	if f.status != 0 { // a signal came before
+	if f.status != 0 { // a termination signal has already arrived
 		cancel()
 	}
 	return ctx, func() {
@@ -57,14 +57,14 @@ func (f *foreground) deliver(sig syscall.Signal) bool {
 	return true
 }
 
-// exitStatus returns the status with which a signal ends the shell, or 0.
+// exitStatus returns the shell's exit code after a termination signal, or 0 if there was none.
 func (f *foreground) exitStatus() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.status
 }
 
-// listen calls handle for each signal, and with SIGTERM when ctx ends, until the returned function is called.
+// listen calls handle for each signal until stop is called. Cancellation of ctx is delivered as SIGTERM.
 func (s *Shell) listen(ctx context.Context, handle func(syscall.Signal)) (stop func()) {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, append(terminalSignals(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)...)
@@ -78,7 +78,7 @@ func (s *Shell) listen(ctx context.Context, handle func(syscall.Signal)) (stop f
 		for {
 			select {
 			case sig := <-signals:
-				number, _ := sig.(syscall.Signal) // they all are
+				number, _ := sig.(syscall.Signal) // always succeeds
 				handle(number)
 			case <-ctx.Done():
 				handle(syscall.SIGTERM)

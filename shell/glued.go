@@ -6,14 +6,14 @@ import (
 )
 
 const (
-	// operatorBytes are those of the operators that need blanks around them.
+	// operatorBytes contains the characters of the operators that must be set off by spaces.
 	operatorBytes = ";&|>"
-	// maxGlued limits the work for a word. A path with more operators is hardly a slip.
+	// maxUnspaced limits the operators checked per word. A path with more is unlikely to be a typo.
 	maxGlued = 16
 )
 
-// checkGlued refuses "rm /old;get /keep", in which rm would get the arguments of get. A value may have any
-// operator in it, and so may the name of something that exists.
+// checkUnspaced rejects an operator typed without spaces inside a path. In "rm /old;get /keep", for example,
+// rm would also delete /keep. Values and existing paths may contain operator characters.
 func (s *Shell) checkGlued(line string, commands []command) error {
 	if s.IsMissingPath == nil || s.FindCommand == nil {
 		return nil
@@ -29,7 +29,8 @@ func (s *Shell) checkGlued(line string, commands []command) error {
 	return nil
 }
 
-// gluedOperator returns the place of an operator within a word, if what follows it would fit that operator.
+// unspacedOperator returns the position of an operator inside the word t, provided that a plausible command
+// or file name follows it.
 func (s *Shell) gluedOperator(line string, t token, later []string) (from, to int, found bool) {
 	for _, from = range t.glued {
 		if from < to { // the second half of && or ||
@@ -46,7 +47,7 @@ func (s *Shell) gluedOperator(line string, t token, later []string) (from, to in
 		switch {
 		case !operators[operator], next == "":
 		case operator[0] == '>':
-			found = to == t.to && !strings.Contains(t.text, "<") // a file, which would be taken for a further path
+			found = to == t.to && !strings.Contains(t.text, "<") // the next word is a file name that would be mistaken for another path
 		default:
 			found = s.isCommand(next, operator == "|" || len(arguments) > 0)
 		}
@@ -57,7 +58,7 @@ func (s *Shell) gluedOperator(line string, t token, later []string) (from, to in
 	return 0, 0, false
 }
 
-// isCommand reports whether a command of this shell, or with programs also one of the system, has a name.
+// isCommand reports whether name is a command of this shell or, if programs is set, an executable on PATH.
 func (s *Shell) isCommand(name string, programs bool) bool {
 	if names, known := s.FindCommand([]string{name}); (known && len(names) > 0) || name[0] == '!' {
 		return true

@@ -8,10 +8,12 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// maxHighlighted is the length of the longest line that gets colours, in bytes. Each key reads all of it.
+// maxHighlighted is the maximum length in bytes of a highlighted line. Every key press rescans the whole
+// line.
 const maxHighlighted = 8 << 10
 
-// highlight colours a line by what the lexer makes of it, so that the colours show what Enter will run.
+// highlight colours a line using the shell's own lexer, so that the colours match how the line will be
+// parsed.
 func (s *Shell) highlight(line string) palette.Text {
 	if len(line) > maxHighlighted {
 		return palette.Text{Plain: line}
@@ -41,11 +43,11 @@ func (s *Shell) highlight(line string) palette.Text {
 type highlighter struct {
 	*Shell
 	text   palette.Text
-	at     int  // the line has its colours up to this offset
-	system bool // the rest of the line follows a !, and has the rules of sh
+	at     int  // the offset up to which the line has been styled
+	system bool // the rest of the line follows a "!" and is for sh
 }
 
-// add gives a style to the text up to an offset.
+// add applies style to the text from h.at to the offset to.
 func (h *highlighter) add(to int, style palette.Style) {
 	if style != palette.Plain && to > h.at {
 		h.text.Spans = append(h.text.Spans, palette.Span{From: h.at, To: to, Style: style})
@@ -53,7 +55,7 @@ func (h *highlighter) add(to int, style palette.Style) {
 	h.at = max(h.at, to)
 }
 
-// skipTo passes over what is no token: blanks, comments and the lines of <<EOF.
+// skipTo styles the text between tokens: whitespace, comments and here-document bodies.
 func (h *highlighter) skipTo(to int) {
 	gap := h.text.Plain[h.at:max(h.at, to)]
 	h.add(to-len(strings.TrimLeft(gap, " \t")), palette.Plain)
@@ -103,7 +105,7 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 	case after == ">", after == ">>", after == "<": // a file
 		return styles
 	case h.system, after == "|":
-		styles[0] = palette.Command // only sh knows its commands
+		styles[0] = palette.Command // assume it is valid; only sh can tell
 		return styles
 	}
 	words := make([]string, len(tokens))
@@ -120,7 +122,8 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 	return styles
 }
 
-// isRefused reports whether a word is invalid, and not just unfinished or before a command that is yet to be typed.
+// isInvalid reports whether t has a syntax error, other than an unfinished construct or a trailing ";" that a
+// command may still follow.
 func (h *highlighter) isRefused(t token) bool {
 	return t.err != nil && t.err.more == "" && strings.TrimSpace(h.text.Plain[t.to:]) != ";"
 }
@@ -145,7 +148,7 @@ func (h *highlighter) addQuotes(to int) {
 	h.add(to, palette.Plain)
 }
 
-// promptStates matches what a prompt says in parentheses before its name, such as "(not connected) ".
+// promptStates matches the status prefixes of a prompt, such as "(not connected) ".
 var promptStates = lazyregexp.New(`^(\([^()]*\) )*`)
 
 // highlightPrompt colours the prompt.

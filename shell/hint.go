@@ -9,7 +9,8 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// hint is the newest line of the history that begins with the typed text. Its rest is shown faintly.
+// hint is an autosuggestion: the newest history line that starts with the typed text. The rest of that line
+// is shown dimmed.
 type hint struct{ typed, rest string }
 
 // updateHint finds the hint for the line that is about to be drawn.
@@ -29,7 +30,8 @@ func (e *editor) updateHint(doc prompt.Document) {
 	}
 }
 
-// hintKeys returns the keys that accept the hint. They would only move the cursor past the end of the line.
+// hintKeys returns the bindings that accept the hint. At the end of the line these keys would otherwise do
+// nothing.
 func (e *editor) hintKeys() []prompt.KeyBind {
 	var keys []prompt.KeyBind
 	for _, key := range []prompt.Key{prompt.Right, prompt.End, prompt.ControlE, prompt.ControlF} {

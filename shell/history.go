@@ -16,7 +16,8 @@ import (
 // historySize is the maximum number of lines in the history.
 const historySize = 10000
 
-// maxStored is the length of the longest command that the file keeps, in bytes. Every shell reads the file.
+// maxStored is the maximum length in bytes of a command saved to the history file, which every shell reads at
+// startup.
 const maxStored = 64 << 10
 
 // maxLinks is the maximum number of symbolic links to follow.
@@ -59,7 +60,7 @@ func openHistory(file string, fail func(error)) *history {
 			cut = true
 		}
 	}
-	_ = f.Close() // Windows replaces no open file
+	_ = f.Close() // Windows cannot replace an open file
 	if n := len(h.lines); cut || n > historySize {
 		h.lines = slices.Clone(h.lines[max(0, n-historySize):])
 		h.rewrite()
@@ -79,8 +80,8 @@ func (h *history) giveUp(err error) {
 // link of another user. As root, a shell could otherwise overwrite any file through such a link.
 var errNotOurs = errors.New("not a regular file of this user")
 
-// resolve returns the target of symbolic links, for example into a folder of dotfiles. All links must belong
-// to the user of this process.
+// resolve follows symbolic links, for example into a dotfiles directory. Every link must belong to the
+// current user.
 func resolve(file string) (string, error) {
 	for range maxLinks {
 		info, err := os.Lstat(file)

@@ -11,10 +11,12 @@ import (
 	xterm "golang.org/x/term"
 )
 
-// Interactive reads lines from a terminal, In, and runs them until the user leaves, the terminal is lost, ctx
-// ends, or SIGTERM or SIGHUP comes. After a signal the status is 128 plus its number. A line that fails does
-// not end it. The line editor needs a capable terminal, and standard output as Out, because the library writes
-// only there. Otherwise lines are read without an editor.
+// Interactive reads and runs lines from the terminal In until the user exits, the terminal is lost, ctx is
+// done, or SIGTERM or SIGHUP arrives. After a signal it returns 128 plus the signal number. A failing line
+// does not stop the shell.
+//
+// The line editor requires a capable terminal, and Out must be os.Stdout because go-prompt writes only there.
+// Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
 	s.typed = openHistory(s.History, s.noHistory)
 	term, ok := s.editable()
@@ -61,7 +63,8 @@ func (e *editor) loop(ctx context.Context) int {
 			return e.exitStatus()
 		}
 		e.completer.forget()
-		// A recalled line waits for Enter: the history lacks lines with secrets, so !! may not be the last one.
+		// A recalled line is shown for confirmation instead of run. Lines with secrets are not in the
+		// history, so !! may not be the line that ran last.
 		switch recalled, err := recall(line, e.typed.lines); {
 		case err != nil:
 			e.last = e.fail(err)
@@ -97,7 +100,7 @@ func (e *editor) readStatement(ctx context.Context) (text string, more bool) {
 	}
 }
 
-// run runs a line, which an interrupt can end. Completion stops for that time.
+// run runs a line as the interruptible foreground activity. It first waits for any completion call to return.
 func (e *editor) run(ctx context.Context, line string) {
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
@@ -106,8 +109,8 @@ func (e *editor) run(ctx context.Context, line string) {
 	}
 }
 
-// evalEntered runs what Enter has ended. Of several pasted statements none runs if one is invalid, and
-// the first failure drops the rest, as in a script.
+// evalEntered runs the submitted text, which may contain several pasted statements. A syntax error in any of
+// them prevents all from running. As in a script, the first failure skips the rest.
 func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	if len(text) > maxLine {
 		return e.fail(errTooLong)
@@ -133,7 +136,7 @@ func (e *editor) evalEntered(ctx context.Context, text string) (status int) {
 	return status
 }
 
-// exitStatus returns the status with which the shell must end, or 0.
+// exitStatus returns the code with which the shell must exit, or 0 to keep running.
 func (e *editor) exitStatus() int {
 	status := e.foreground.exitStatus()
 	if status == 0 && e.term.isGone() {
@@ -142,7 +145,8 @@ func (e *editor) exitStatus() int {
 	return status
 }
 
-// handleSignal passes a signal to the line that runs, or as a key to the line that is being typed.
+// handleSignal delivers a signal to the running command. While a line is being edited, it injects the
+// equivalent key instead.
 func (e *editor) handleSignal(sig syscall.Signal) {
 	switch {
 	case e.foreground.deliver(sig):

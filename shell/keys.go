@@ -15,18 +15,18 @@ const (
 	keyEscape    = 0x1b
 )
 
-// Keys that the shell generates. No keyboard sends the last five, which the library knows as F23, F24, F21,
-// F22 and F20.
+// Synthetic keys that the shell injects. No keyboard sends the last five, which go-prompt recognizes as F23,
+// F24, F21, F22 and F20.
 const (
-	wakeKey   = "\x1b[E"       // makes the library redraw
-	leaveKey  = "\x1b[#;2~"    // makes the library's editor return
+	wakeKey   = "\x1b[E"       // makes go-prompt redraw
+	leaveKey  = "\x1b[#;2~"    // makes go-prompt's Input return
 	acceptKey = "\x1b[$;2~"    // ends a completed word
-	tabKey    = "\x1b[ ;2~"    // the first Tab, which types the common beginning of the suggestions
+	tabKey    = "\x1b[ ;2~"    // the first Tab, which inserts the suggestions' common prefix
 	foundKey  = "\x1b[!;2~"    // accepts the line that Ctrl-R has found
-	nameKey   = "\x1b[\x19;2~" // Alt-Backspace deletes the last name of a path
+	nameKey   = "\x1b[\x19;2~" // Alt-Backspace, which cuts the last path component
 )
 
-// Keys with actions of our own. The library knows none of these sequences.
+// Synthetic keys that go-prompt does not recognize. editingKeys binds them.
 const (
 	cutStartKey = "\x1b[cut-start"
 	cutEndKey   = "\x1b[cut-end"
@@ -35,7 +35,7 @@ const (
 	argumentKey = "\x1b[argument"
 	downKey     = "\x1b[down"   // Down while no suggestion is selected
 	editorKey   = "\x1b[editor" // opens the line in $EDITOR
-	editedKey   = "\x1b[edited" // takes the line from there
+	editedKey   = "\x1b[edited" // replaces the line with editing.edited
 )
 
 // These sequences turn bracketed paste mode on and off.
@@ -50,7 +50,7 @@ const (
 	pasteEnd   = "\x1b[201~"
 )
 
-// chords maps keys with Alt or Ctrl, as in the line editors of other shells, to keys that have an action.
+// chords maps readline-style Alt and Ctrl combinations, and terminal-specific sequences, to bound keys.
 var chords = map[string]string{
 	"\x1bb": keyWordLeft, "\x1b[1;3D": keyWordLeft,
 	"\x1bf": keyWordRight, "\x1b[1;3C": keyWordRight,
@@ -74,8 +74,8 @@ const (
 	keyEnd       = "\x1b[F"
 )
 
-// keys splits the input of a terminal into keys. go-prompt takes the bytes of one read as one key, even
-// several pasted lines.
+// keyDecoder splits terminal input into keys. go-prompt would treat all bytes from one read as a single key,
+// even several pasted lines.
 type keys struct {
 	pending    []byte
 	afterCtrlX bool
@@ -95,8 +95,8 @@ func (k *keys) inPaste() bool {
 	return bytes.HasPrefix(k.pending, []byte(pasteBegin)) && !bytes.Contains(k.pending, []byte(pasteEnd))
 }
 
-// pasted returns pasteBegin and the whole pasted text as one key, or nil before its end. Ctrl-C drops a
-// text that does not end.
+// pasted returns pasteBegin and the whole pasted text as one key, or nil if the paste is incomplete. Ctrl-C
+// aborts a paste whose end marker never arrives.
 func (k *keys) pasted(late bool) []byte {
 	key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
 	switch {
@@ -110,9 +110,9 @@ func (k *keys) pasted(late bool) []byte {
 	return nil
 }
 
-// next returns the next key: a control character, an escape sequence, or all printable characters up to the
-// next key. It returns nil if there is no complete key. The rest of an escape sequence may come with the next
-// read. If late is set, it would have come by now, so the start is a key itself, such as Escape.
+// next returns the next key: a control character, an escape sequence, or a run of printable characters. It
+// returns nil if the key is incomplete, since an escape sequence may span reads. If timedOut is set, no more
+// bytes are expected, and an incomplete sequence counts as a key, such as Escape.
 func (k *keys) next(late bool) []byte {
 	for {
 		if bytes.HasPrefix(k.pending, []byte(pasteBegin)) {
@@ -139,7 +139,7 @@ func (k *keys) next(late bool) []byte {
 		case chords[string(key)] != "":
 			return []byte(chords[string(key)])
 		case key[0] == keyEscape && prompt.GetKey(key) == prompt.NotDefined:
-			continue // the library would insert it as text
+			continue // go-prompt would insert it as text
 		}
 		return key
 	}

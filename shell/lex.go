@@ -11,15 +11,15 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// rules select how a line is split.
+// dialect selects the lexing rules.
 type rules int
 
 const (
 	// posix splits like sh, but without expansions.
 	posix rules = iota
-	// typed splits lines of this shell. A line with a single meaning has the same meaning in sh. Text that sh
-	// would change, such as a JSON value or a Windows path, is either one literal word, or an error that shows
-	// what to type.
+	// native is this shell's syntax. An unambiguous line means the same as in sh. Text that sh would alter,
+	// such as a JSON value or a Windows path, is either kept as one literal word or rejected with a suggested
+	// quoting.
 	typed
 )
 
@@ -30,25 +30,25 @@ type token struct {
 	operator bool
 	quote    string       // the quote that is still open at the end of the line: ' or " or $'
 	err      *SyntaxError // why the word is invalid
-	here     bool         // it is <<EOF, and text is the word that ends the lines
-	body     string       // the lines of <<EOF
-	glued    []int        // the offsets in the line of the first operators without quotes within the word
+	here     bool         // the token starts a here-document, and text is its delimiter
+	body     string       // the here-document's content
+	glued    []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
 }
 
 // operators separate commands or redirect their output.
 var operators = map[string]bool{">": true, ">>": true, "<": true, "|": true, "||": true, "&": true, "&&": true, ";": true}
 
-// maxMark is the maximum length of the word that ends the lines of <<EOF, in bytes.
+// maxDelimiter limits the bytes scanned for a here-document's "<<DELIMITER".
 const maxMark = 80
 
 // lexer splits one line.
 type lexer struct {
 	line          string
 	rules         rules
-	noJSON        int  // there is no JSON value before this offset
+	noJSON        int  // do not retry JSON parsing before this offset
 	endsInComment bool // the line ends with a comment
 	all           []token
-	here          []int // the tokens <<EOF whose lines have not been read
+	here          []int // indexes of here-document tokens whose bodies are still unread
 }
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' }
@@ -63,7 +63,7 @@ func (l *lexer) tokens() []token {
 			i = l.bodies(i + 1)
 		case isBlank(c):
 			i++
-		case l.rules == typed && strings.HasPrefix(l.line[i:], "\\\n"): // a pasted command continues
+		case l.rules == typed && strings.HasPrefix(l.line[i:], "\\\n"): // line continuation
 			i += 2
 		case c == '#' && l.comment(i, first):
 			end := strings.IndexByte(l.line[i:], '\n')
@@ -82,10 +82,11 @@ func (l *lexer) tokens() []token {
 	return l.all
 }
 
-// hereDocument matches <<EOF, with or without quotes; without them, there is no expansion either.
+// hereDocument matches <<EOF, with or without quotes. The body is never expanded.
 var hereDocument = lazyregexp.New(`^<<(?:(\w+)|'(\w+)'|"(\w+)")(?:\s|;\s|;?$)`)
 
-// bodies reads the lines for each <<EOF of the line before offset i, and returns the offset after them.
+// readHereDocs reads the pending here-document bodies starting at offset i, and returns the offset after
+// them.
 func (l *lexer) bodies(i int) int {
 	for _, at := range l.here {
 		t := &l.all[at]
@@ -107,8 +108,9 @@ func (l *lexer) bodies(i int) int {
 	return i
 }
 
-// comment reports whether the # at offset i begins a comment. In the place of a value, a # without a blank
-// after it may be a colour or an anchor: it is a word, which is refused.
+// startsComment reports whether the # at offset i begins a comment. In argument position, a # without a
+// following space may be a value such as a colour or URL fragment. It is lexed as a word and rejected as
+// ambiguous.
 func (l *lexer) comment(i int, first bool) bool {
 	return l.rules == posix || first || i+1 == len(l.line) || isBlank(l.line[i+1])
 }
@@ -144,7 +146,7 @@ func (l *lexer) word(from int, first bool) token {
 
 var (
 	toFile = lazyregexp.New(`^(>>?)[\w/.~$'"[:^ascii:]]`)
-	// otherStream matches what redirects stderr or a numbered stream in sh.
+	// otherStream matches the sh redirections 1>, 2> and &>.
 	otherStream = lazyregexp.New(`^[12&]>($|[^\d=])`)
 	comparison  = lazyregexp.New(`^>(\d+(\.\d+)?[A-Za-z]{0,3})+;?(\s|$)`)
 )
@@ -200,8 +202,8 @@ type wordReader struct {
 	opened   int    // offset of the open quote
 
 	bare              bool // there are characters without a quote or backslash
-	quoted            bool // a part is in quotes
-	quotedName        bool // it begins with a part that needs its quotes
+	quoted            bool // some part is quoted
+	quotedName        bool // the word starts with a path component that requires its quotes
 	closed            bool // a quote has just been closed
 	usefulBackslash   bool // there is a backslash before a character that needs one
 	needlessBackslash bool // there is a backslash before a character that needs none in any shell
@@ -250,7 +252,8 @@ func (w *wordReader) misplace(at int) {
 	}
 }
 
-// isPath reports whether the word so far is an absolute path, or begins with a name in the quotes that it needs.
+// isPath reports whether the word so far is an absolute path, or starts with a path component that requires
+// its quotes.
 func (w *wordReader) isPath() bool { return w.quotedName || strings.HasPrefix(w.text.String(), "/") }
 
 // flagBefore matches the text before the quoted value of a flag: --name= or -n.
@@ -325,7 +328,8 @@ func (w *wordReader) backslash() {
 	}
 }
 
-// meaning returns the meaning of the word in a line of this shell, or an error if it is ambiguous.
+// interpret returns the word's value in the native dialect, or an error if the word is incomplete or
+// ambiguous.
 func (w *wordReader) meaning(text string) (string, *SyntaxError) {
 	raw := w.line[w.from:w.at]
 	switch {

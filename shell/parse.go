@@ -9,13 +9,13 @@ import (
 // command is one command of a line.
 type command struct {
 	words      []string
-	tokens     []token   // of the words
+	tokens     []token   // one per word
 	statuses   []int     // the indexes of the words that are $?
 	after      string    // condition on the previous command: && or ||, or "" for none
 	background bool      // run in the background
-	document   *string   // the lines of <<EOF, its input
+	document   *string   // the here-document for stdin, or nil
 	input      io.Reader // the output of the pipeline before it, or nil
-	system     string    // a line for the system's shell, which reads the output
+	system     string    // a system shell command, which reads the output of words if there are any
 }
 
 // empty reports whether the command has no text.
@@ -81,7 +81,8 @@ func parse(line string) ([]command, error) {
 	return all, nil
 }
 
-// toSystem lists the operators after which the system's shell takes over, with the beginning of its line.
+// toSystem maps each operator that hands over to the system shell to the prefix of the resulting shell
+// command.
 var toSystem = map[string]string{"|": " ", ">": "cat >", ">>": "cat >>"}
 
 // forSystem returns the text for the system's shell that begins at an operator, and the index of its last
@@ -106,9 +107,9 @@ func forSystem(line string, tokens []token, at int) (text string, last int, err 
 	return strings.TrimSpace(toSystem[t.text] + text), last, nil
 }
 
-// unfinished splits a line that is still being typed. It returns the words of its last command, of which the
-// last may be empty, and the original text of that word. After |, > or >>, that operator is the first word. It
-// returns none in a comment or after !.
+// splitPartial splits a line that is still being typed. It returns the words of the last command and the raw
+// text of the final word, which may be empty. After |, > or >>, that operator is the first word. It returns
+// nil inside a comment or after "!".
 func unfinished(line string) (words []string, raw string) {
 	l := lexer{line: line, rules: typed}
 	tokens := l.tokens()
@@ -133,7 +134,7 @@ func unfinished(line string) (words []string, raw string) {
 // statement is the text of a command that has one or more lines.
 type statement struct {
 	text strings.Builder
-	more string // text that a completing line must contain
+	more string // if set, only a line containing this text can complete the statement
 }
 
 // add appends a line. It returns true if the statement is complete, or cannot be completed.

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// The library's editor holds one line of printable characters. Every other byte of pasted text is
-// stored there as firstStandIn plus its value, which is an unassigned character.
+// go-prompt's buffer can hold only one line of printable characters. Any other byte b is stored there as a
+// stand-in, the unassigned code point firstStandIn+b.
 const firstStandIn = 0xdff00
 
 func isStandIn(r rune) bool { return r >= firstStandIn && r <= firstStandIn+0xff }
@@ -63,9 +63,9 @@ func symbol(r rune) rune {
 	return '␦'
 }
 
-// pastedAfter returns what to insert for text that is pasted after the beginning of a line. In the
-// place of a value, text that would end the command early gets quotes: otherwise the command would
-// store a part of it, and the rest would run.
+// quotePaste returns what to insert when text is pasted after line. In the position of a value, text that
+// would terminate the command early is quoted. Otherwise the command would store only part of the value, and
+// the rest would run as commands.
 func pastedAfter(line, text string) string {
 	words, raw := unfinished(line)
 	const valuePosition = 3 // after a command and a path
@@ -75,9 +75,9 @@ func pastedAfter(line, text string) string {
 	l := lexer{line: strings.TrimSuffix(text, "\n"), rules: typed}
 	tokens := l.tokens()
 	switch {
-	case len(tokens) > 0 && tokens[0].operator && !strings.Contains(l.line, "\n"): // | jq .
+	case len(tokens) > 0 && tokens[0].operator && !strings.Contains(l.line, "\n"): // a pipeline tail, such as "| jq ."
 		return text
-	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.here }): // - <<END
+	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.here }): // a here-document, such as "- <<END"
 		return text
 	case l.endsInComment, slices.ContainsFunc(tokens, func(t token) bool { return t.operator }):
 		return quote(text)
@@ -98,7 +98,8 @@ func splitStatements(text string) []string {
 	return all
 }
 
-// statementsUpToSystem stops after the first line with "!", in which the quoting rules differ.
+// statementsUpToSystem splits text into statements, stopping after the first "!" line, whose quoting rules
+// differ. rest is the remaining text.
 func statementsUpToSystem(text string) (all []string, rest string) {
 	l := lexer{line: text, rules: typed}
 	start := 0

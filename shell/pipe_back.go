@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// ownReader looks for a command of this shell in the pipeline of c. It returns the stages for the
-// system's shell before that command, and the rest of the text, or "" if there is no such command.
+// splitAtOwnCommand finds the first of this shell's own commands in c's pipeline, such as set in "get /a |
+// sort | set /a -". It returns the system shell stages before that command, and the text from that command
+// on. rest is "" if there is no such command.
 func (s *Shell) ownReader(c command) (stages []string, rest string) {
 	if s.ReadsInput == nil {
 		return nil, ""
@@ -75,7 +76,7 @@ func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []
 	return s.runAll(ctx, readers)
 }
 
-// redirectToFile writes the output of c and the stages to a file. It returns the status of a failed one.
+// redirectToFile pipes c through stages into output. It returns the exit code of a failed stage, or 0.
 func (s *Shell) redirectToFile(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
 	if len(stages) == 0 {
 		return s.Redirect(ctx, c.words, in, output)

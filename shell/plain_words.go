@@ -4,11 +4,11 @@ import (
 	"strings"
 )
 
-// Words splits text that has one command to a line and no operators, as the shell splits its own lines:
-// JSON needs no quotes, ambiguous words are refused, and a quote may continue on the next line.
+// Words parses text that contains one command per line and no operators, using the shell's quoting rules:
+// JSON needs no quotes, ambiguous words are rejected, and a quoted string may span lines.
 //
-// It calls f with each command and the number of its first line. The first error ends it, and is returned
-// with that number.
+// It calls f with each command and its starting line number. It stops at the first error and returns it with
+// that line number.
 func Words(text string, f func(line int, words []string) error) (line int, err error) {
 	var st statement
 	number, left := 0, len(text)

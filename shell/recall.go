@@ -18,7 +18,7 @@ func recall(line string, history []string) (string, error) {
 	}
 	number := -1
 	if parts[1] != "!" {
-		number, _ = strconv.Atoi(parts[1]) // one that overflows names no line either
+		number, _ = strconv.Atoi(parts[1]) // on overflow, the range check below fails
 	}
 	if number < 0 {
 		number += len(history) + 1

@@ -8,13 +8,13 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// search is a search in the history while its text is being typed.
+// search is an incremental reverse history search (Ctrl-R).
 type search struct {
 	lines  []string
 	before string // the typed line when the search began
-	text   string // must be in the line
-	at     int    // the line's index, or len(lines) if there is none
-	whole  bool   // the prompt shows all of the line
+	text   string // the search text
+	at     int    // the index of the match, or len(lines) if there is none
+	whole  bool   // the prompt shows the match untruncated
 }
 
 // findBefore finds the last line before index end that contains the text. It keeps the present line if there
@@ -81,10 +81,10 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 	return keys
 }
 
-// runMatch is Enter in a search. It runs only a line that the user has seen whole, and never the text that
-// was searched for.
+// runMatch handles Enter during a search. It runs the match only if it was shown in full, and never runs the
+// search text itself.
 func (e *editor) runMatch(b *prompt.Buffer) {
-	if e.search == nil { // the key before has ended it
+	if e.search == nil { // the previous key ended the search
 		e.term.inject("\r")
 		e.term.release(false)
 		return

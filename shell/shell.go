@@ -36,11 +36,11 @@ type Shell struct {
 
 	// Run runs the words of a line and returns its status. It reports errors itself.
 	Run func(ctx context.Context, words []string) int
-	// Start runs the words of a line that ends with & in the background, and returns at once. They write to
-	// Beside. If it is nil, there are no background commands.
+	// Start runs a command followed by & in the background and returns immediately. The command should write
+	// to Beside. If Start is nil, background commands are rejected.
 	Start func(ctx context.Context, words []string) int
-	// Redirect runs the words of a line like Run, with another input or output, of which one may be nil for
-	// the shell's own. If it is nil, lines cannot redirect.
+	// Redirect is like Run with redirected input or output. A nil in or out means the shell's own stream. If
+	// Redirect is nil, redirection is rejected.
 	Redirect func(ctx context.Context, words []string, in io.Reader, out io.Writer) int
 	// System runs a line with the system's shell and returns its status. The line reads from in, or from the
 	// input of this shell if in is nil. If System is nil, there is no system shell.
@@ -48,20 +48,21 @@ type Shell struct {
 	// ReadsInput reports whether the words after a | are a command for Redirect, and not for the system's
 	// shell. It may be nil.
 	ReadsInput func(words []string) bool
-	// Complete returns the completions of the last word, which is "" at the start of a new word. It may block,
-	// and calls [Later] before it does. It is called while a line is typed, never concurrently, and not while
-	// Run runs. It must return when its context ends.
+	// Complete returns the completions of the last word, which is "" at the start of a new word. It must call
+	// [Later] before blocking, and return when ctx is done. Calls never overlap with each other or with Run.
 	Complete func(ctx context.Context, words []string) []Suggestion
 	// CompleteFile is like Complete for the name of a file after > or >>. It may be nil.
 	CompleteFile func(ctx context.Context, word string) []Suggestion
 
-	// FindCommand returns the indexes of the words that name a command, and false if the last of them names none.
-	// It is called for each key, and must not block. If it is nil, the typed line has no colours.
+	// FindCommand returns the indexes of the words that form the command name. known is false if the last of
+	// them is not a valid command. It is called on every key press and must not block. If it is nil, there is
+	// no syntax highlighting.
 	FindCommand func(words []string) (names []int, known bool)
-	// IsMissingPath reports whether one of the words of a command is a path that names nothing. With FindCommand,
-	// it makes the shell refuse a line in which an operator joins a command to such a word. It may be nil.
+	// IsMissingPath reports whether word is a path argument of the command and does not exist. Together with
+	// FindCommand, it lets the shell reject an operator typed without spaces, as in "rm /old;get /keep". It
+	// may be nil.
 	IsMissingPath func(words []string, word string) bool
-	// OnLine gets each line before it runs. It may be nil.
+	// OnLine is called with each line before it runs. It may be nil.
 	OnLine func(line string)
 
 	// OnMessage shows a message to the user that is not an error; nil writes it to Err.
@@ -69,9 +70,9 @@ type Shell struct {
 	// Deprecated: use OnMessage.
 	Notice func(text string)
 
-	// Fail reports a line that cannot be read, or the end of the context, and returns the status.
+	// Fail reports a read error, syntax error or cancellation, and returns the exit code.
 	Fail func(err error) int
-	// Leave reports whether the last line has ended the shell, and with which status.
+	// Leave reports whether the last command asked the shell to exit, and with which exit code.
 	Leave func() (status int, ok bool)
 	// Secret reports whether a line may contain a secret. Such a line is not stored in the history, and no
 	// message repeats it.
@@ -89,10 +90,10 @@ type Shell struct {
 	warnedNoHistory bool // the user knows that the history is not stored
 	once            sync.Once
 	beside          *backgroundOutput
-	shown           atomic.Pointer[completer] // while lines are edited
+	shown           atomic.Pointer[completer] // non-nil while the line editor is active
 }
 
-// completeAny completes the words of [unfinished]. It offers nothing for the programs of the system's shell.
+// completeAny completes the words returned by [splitPartial]. It offers nothing for system shell commands.
 func (s *Shell) completeAny(ctx context.Context, words []string) []Suggestion {
 	switch operator := words[0]; {
 	case toSystem[operator] == "":
@@ -152,7 +153,7 @@ func (s *Shell) commands(line string) ([]command, int) {
 	}
 	if err != nil {
 		if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
-			bad.form = "" // it contains the line
+			bad.form = "" // the suggested fix would repeat the secret
 		}
 		s.last = s.fail(err)
 		return nil, s.last
@@ -160,7 +161,7 @@ func (s *Shell) commands(line string) ([]command, int) {
 	return commands, 0
 }
 
-// runAll runs commands as their conditions say, and returns the status of the last one that ran.
+// runAll runs commands in order, honouring && and ||. It returns the exit code of the last one that ran.
 func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 	for _, c := range commands {
 		if (c.after == "&&" && status != 0) || (c.after == "||" && status == 0) {
@@ -221,8 +222,8 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 // brokenPipe is the status of a command after its reader has closed the pipe.
 const brokenPipe = 128 + 13
 
-// pipe runs a command whose output a line of the system's shell reads. The status is that of the line or, if
-// that is 0, that of the command.
+// pipe runs c with its output piped into the system shell. It returns the system shell's exit code if that is
+// nonzero, and c's otherwise.
 func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	r, w, err := os.Pipe()
 	if err != nil {
@@ -231,10 +232,10 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan int, 1)
-	go func() { // ends with the line, for which this function waits
+	go func() { // exits with the system shell; awaited below
 		status := s.feed(ctx, c.system, r)
 		if status > 128 {
-			cancel() // by a signal: only the line gets Ctrl-C, since it owns the terminal
+			cancel() // killed by a signal; only the system shell gets Ctrl-C, since it owns the terminal
 		}
 		_ = r.Close() // read only
 		ended <- status
@@ -247,8 +248,8 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 	return cmp.Or(<-ended, status)
 }
 
-// Lines runs the lines of In until they end, one fails, one leaves the shell, or ctx ends. It returns the
-// status of the last one.
+// Lines runs the lines of In as a script. It stops at EOF, at the first failure, when a command exits the
+// shell, or when ctx is done. It returns the last exit code.
 func (s *Shell) Lines(ctx context.Context) int {
 	for text, err := range s.statements(ctx) {
 		if err != nil {
@@ -303,9 +304,9 @@ type readResult struct {
 	err  error
 }
 
-// lines yields the lines of In. It reads each line only when it is needed, because on a terminal the running
-// command reads the following ones. A read cannot be interrupted: when ctx ends, its goroutine continues until
-// the input or the program ends.
+// lines yields the lines of In. It reads on demand, because on a terminal the running command may consume the
+// following input. A read cannot be interrupted, so after ctx is done the reading goroutine stays blocked
+// until the read returns or the process exits.
 func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) {
 	return func(yield func(string, error) bool) {
 		wanted, lines := make(chan struct{}), make(chan readResult, 1)
@@ -371,14 +372,14 @@ func (s *Shell) remember(line string) {
 	}
 }
 
-// KeepIn changes the file for typed lines, and loads its lines.
+// KeepIn switches to another history file and loads it.
 func (s *Shell) KeepIn(file string) {
 	if file != s.History {
 		s.History, s.typed = file, openHistory(file, s.noHistory)
 	}
 }
 
-// noHistory reports once why lines are not stored.
+// warnNoHistory reports, once, why the history cannot be saved.
 func (s *Shell) noHistory(err error) {
 	if s.warnedNoHistory {
 		return

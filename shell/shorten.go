@@ -10,9 +10,12 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// shorten removes text from suggestions that are wider than room columns: the path before the last name if the
-// line has it already, or everything else that they repeat. The library would cut off their ends, where they
-// differ. It inserts a suggestion after the last separator in the line, so it needs the separators.
+// shorten strips an already typed prefix from the suggestions if any is wider than room columns. go-prompt
+// would otherwise truncate their ends, which is where they differ. It tries the parent path first, then the
+// whole typed word.
+//
+// go-prompt inserts a suggestion after the last separator in the line, so shorten also returns the separators
+// that match the stripped prefix.
 func shorten(list []prompt.Suggest, line string, room int) (short []prompt.Suggest, separators string) {
 	short, separators = list, " "
 	word := line[strings.LastIndex(line, separators)+1:]

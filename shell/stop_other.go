@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// Stop does nothing: shells on this system cannot stop programs.
+// Stop does nothing, because this system has no job control.
 func Stop() {}
 
 func terminalSignals() []os.Signal { return nil }

@@ -11,19 +11,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// stopTime is longer than the delivery of a signal to this process.
+// stopDelay allows time for SIGSTOP to be delivered before Stop returns.
 const stopTime = 100 * time.Millisecond
 
-// Stop stops the program like Ctrl-Z, until its parent shell continues it. If there is no such shell, as in a
-// container, it does nothing.
+// Stop suspends the process group, like Ctrl-Z, until the parent shell resumes it. It does nothing without a
+// job-control shell, as in a container.
 func Stop() {
 	session, _ := unix.Getsid(0) // cannot fail for this process
 	group, _ := unix.Getpgid(0)
-	if session == group || signal.Ignored(syscall.SIGTSTP) { // a shell gives each job a group of its own
+	if session == group || signal.Ignored(syscall.SIGTSTP) { // a job-control shell would have created a separate process group
 		return
 	}
-	// Go discards SIGTSTP for good once any part of the program has listened to it.
-	_ = syscall.Kill(0, syscall.SIGSTOP) // cannot fail for the own group
+	// Use SIGSTOP, because the Go runtime permanently discards SIGTSTP once the program has subscribed to it.
+	_ = syscall.Kill(0, syscall.SIGSTOP) // cannot fail for our own group
 	time.Sleep(stopTime)
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
-// withStatus returns a line for sh in which $? has a value.
+// withStatus prefixes an sh command line so that $? starts out as status.
 func withStatus(status int, line string) string { return fmt.Sprintf("(exit %d)\n%s", status, line) }
 
 // editorLine returns the line that opens a file in the user's editor.
@@ -25,7 +25,7 @@ func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
 	return s.System(ctx, line, in)
 }
 
-// runStages writes the output of c and the stages to a file. It returns the status of a failed one.
+// runStages pipes c through stages into output. It returns the exit code of a failed stage, or 0.
 func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
 	failures := filepath.Join(filepath.Dir(output.Name()), "failures") // not every sh has pipefail
 	for i, stage := range stages {
@@ -45,10 +45,10 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	return 0
 }
 
-// signalsResize says that SIGWINCH tells of a new size of the window.
+// hasResizeSignal reports whether window resizes are delivered as SIGWINCH.
 const signalsResize = true
 
-// hasCapableTerminal reports whether TERM is set and there is a controlling terminal, without which the library
+// hasCapableTerminal reports whether TERM is set and there is a controlling terminal, without which go-prompt
 // panics.
 func hasCapableTerminal() bool {
 	tty, err := os.Open("/dev/tty")

@@ -49,8 +49,8 @@ func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
 	return 0
 }
 
-// runStages writes the output of c and the stages to a file. It returns the status of a failed one. cmd.exe
-// reports only that of the last program in a pipe, so they run one after the other.
+// runStages pipes c through stages into output. It returns the exit code of a failed stage, or 0. cmd.exe
+// reports only the last exit code of a pipeline, so the stages run sequentially through temporary files.
 func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
 	var last string
 	for i, stage := range stages {
@@ -76,8 +76,8 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 	return 0
 }
 
-// signalsResize says that a new size of the window only ends the wait for a key.
+// hasResizeSignal is false because on Windows a resize only wakes the keyboard read.
 const signalsResize = false
 
-// hasCapableTerminal returns true: every console is, and none sets TERM.
+// hasCapableTerminal returns true, because every Windows console supports the editor without setting TERM.
 func hasCapableTerminal() bool { return true }

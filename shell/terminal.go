@@ -16,26 +16,26 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// terminal is the ConsoleParser for go-prompt. The library's own one cannot restore the settings of the
-// terminal, because it changes the copy that it has saved.
+// terminal implements go-prompt's ConsoleParser. go-prompt's own parser cannot restore the terminal settings,
+// because it modifies its saved copy.
 type terminal struct {
 	keyboard *input.Keyboard
-	size     prompt.WinSize // at the last read; only where no signal tells of a change
+	size     prompt.WinSize // the size at the last read, to detect resizes without SIGWINCH
 
-	reads atomic.Bool   // the library has read a key
-	next  chan struct{} // a token for each further key
+	reads atomic.Bool   // Read has returned a key since Setup
+	next  chan struct{} // receives a token for each key after the first; see awaitKey
 
 	mu         sync.Mutex
 	keys       keys
 	injected   []string    // keys that the shell generates
 	pasted     []string    // texts that the editor has yet to insert
 	gone       bool        // the terminal was closed
-	held       bool        // one of holds is not processed yet
+	held       bool        // a key in blockingKeys is still being handled
 	searching  bool        // Enter accepts the line that Ctrl-R has found
 	choosing   bool        // a suggestion may be selected, so the next Tab selects the next one
 	addedSlash bool        // Tab has added a / to a word, so ignore a typed one
-	waiting    *time.Timer // the end of the wait for suggestions after Tab
-	paused     bool        // read no key until the library starts again
+	waiting    *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
+	paused     bool        // return no keys until the next Setup
 }
 
 func openTerminal(f *os.File) (*terminal, error) {
@@ -56,7 +56,7 @@ func (t *terminal) close() {
 func (t *terminal) Setup() error {
 	t.mu.Lock()
 	t.paused, t.held = false, false
-	t.pasted = nil // the library has dropped the keys that it had read ahead
+	t.pasted = nil // go-prompt has dropped the keys that it read ahead
 	t.mu.Unlock()
 	t.reads.Store(false)
 	for len(t.next) > 0 { // tokens that the last line has not used
@@ -77,7 +77,8 @@ func (t *terminal) TearDown() error {
 	return nil
 }
 
-// restoreOnPanic restores the terminal if ask panics: it runs in the background, so a panic ends the program.
+// restoreOnPanic wraps ask so that a panic restores the terminal. ask runs in its own goroutine, where a
+// panic terminates the process.
 func (t *terminal) restoreOnPanic(ask func(context.Context, []string) []Suggestion) func(context.Context, []string) []Suggestion {
 	if ask == nil {
 		return nil
@@ -104,7 +105,7 @@ func (t *terminal) GetWinSize() *prompt.WinSize {
 	return &prompt.WinSize{Row: uint16(rows), Col: uint16(columns)}
 }
 
-// maxAhead is larger than the number of keys that the library reads ahead.
+// maxAhead exceeds the number of keys that go-prompt reads ahead.
 const maxAhead = 1024
 
 // Read returns the next key, or a zero byte if there is none yet.
@@ -116,9 +117,9 @@ func (t *terminal) Read() ([]byte, error) {
 	return key, nil
 }
 
-// awaitKey waits until the library has processed a key that Read has returned. Without it, the library checks
-// for keys every 10 ms, and shows them late. The library calls it only after drawing, so its first key is one
-// that the shell generates.
+// awaitKey blocks go-prompt's main loop until Read has returned another key. Left alone, that loop polls
+// every 10 ms, which delays the echo. awaitKey is reached only after a redraw, so Setup injects a first key
+// to trigger one.
 func (t *terminal) awaitKey() {
 	if t.reads.Load() {
 		<-t.next
@@ -126,10 +127,10 @@ func (t *terminal) awaitKey() {
 	}
 }
 
-// handOver is longer than the library takes to receive a key from Read.
+// handoffDelay allows time for a key returned by Read to reach go-prompt's main loop.
 const handOver = 50 * time.Microsecond
 
-// restPause limits the wait for the rest of a key.
+// escapeTimeout limits the wait for the rest of an incomplete key sequence.
 const restPause = 50 * time.Millisecond
 
 // read waits for a key or a wake-up.
@@ -164,21 +165,24 @@ const (
 	pastePause = 5 * time.Millisecond
 )
 
-// readPaste reads the rest of pasted text after n bytes. The library redraws the line for each key, so many
-// small parts would be slow.
+// readPaste reads the rest of a paste after an initial read of n bytes. go-prompt redraws the line for each
+// key, so delivering the paste in many pieces would be slow.
 func (t *terminal) readPaste(n int) {
 	b := make([]byte, 4096)
 	for n > pasteSize || (n > 0 && t.inPaste()) {
-		n, _, _ = t.keyboard.Read(b, pastePause) // the next read reports an error; ready finds the key of a wake-up
+		n, _, _ = t.keyboard.Read(b, pastePause) // an error recurs on the next read, and nextKey finds any injected key
 		t.mu.Lock()
 		t.keys.add(b[:n])
 		t.mu.Unlock()
 	}
 }
 
-// ready returns the next available key. After a key that ends the library's reading, it returns none, without
-// waiting, until the library starts again: otherwise the library would lose keys that it has read ahead. timedOut
-// reports whether the rest of a partial key would have come by now.
+// nextKey returns the next injected or typed key, or a zero byte if there is none. The second result is false
+// if the caller should wait for more input.
+//
+// After a key that makes go-prompt's Input return, nextKey delivers no keys until the next Setup, because
+// go-prompt would read them ahead and lose them. timedOut is set if the wait for the rest of a partial key
+// has expired.
 func (t *terminal) ready(timedOut bool) ([]byte, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -226,10 +230,11 @@ func (t *terminal) translate(key []byte) []byte {
 	return key
 }
 
-// chooses are the keys besides Tab that select another suggestion: the arrows up and down, and Shift-Tab.
+// menuKeys are the keys besides Tab that move the menu selection: Up, Down and Shift-Tab.
 var chooses = map[string]bool{keyUp: true, keyDown: true, "\x1b[Z": true}
 
-// holds are the keys whose action may generate a key or change later ones, and ends with a call of release.
+// blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
+// key is delivered until the handler calls release.
 var holds = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
 
 // typed returns the next typed key. It skips a slash if Tab has already added one.
@@ -246,7 +251,7 @@ func (t *terminal) typed(timedOut bool) []byte {
 	return key
 }
 
-// takePasted returns the text that belongs to the oldest key pasteBegin.
+// takePasted dequeues the text of the oldest unhandled paste.
 func (t *terminal) takePasted() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -261,8 +266,8 @@ func (t *terminal) inPaste() bool {
 	return t.keys.inPaste()
 }
 
-// tabTimeout limits the time that keys after Tab wait for suggestions, since they belong after the completed
-// text.
+// tabTimeout limits how long keys typed after Tab are delayed. They wait for the suggestions so that they are
+// inserted after the completed text.
 const tabTimeout = 500 * time.Millisecond
 
 // delayKeys delays the following keys until releaseDelayed is called, or for tabTimeout.
@@ -292,7 +297,7 @@ func (t *terminal) swallowSlash() {
 	t.addedSlash = true
 }
 
-// inject generates a key, unless the same one is pending.
+// inject queues a synthetic key, unless the same key is already queued.
 func (t *terminal) inject(key string) {
 	t.mu.Lock()
 	if !slices.Contains(t.injected, key) {
@@ -302,11 +307,11 @@ func (t *terminal) inject(key string) {
 	t.wake()
 }
 
-// wake ends the wait for a key.
+// wake interrupts a blocked keyboard read.
 func (t *terminal) wake() { t.keyboard.Wake() }
 
-// release allows reading the keys after one of holds. searching means that Enter accepts the line that was
-// found.
+// release resumes key delivery after a key in blockingKeys. searching reports whether a history search is
+// active.
 func (t *terminal) release(searching bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -15,7 +15,7 @@ const maxUndo = 200
 // lineState is the text of the line, split at the cursor.
 type lineState struct{ before, after string }
 
-// undoStack has the earlier states of the line. The letters of a word that are typed in a row are one change.
+// undoStack holds earlier states of the line. Consecutive characters typed within a word count as one change.
 type undoStack struct {
 	earlier []lineState
 	now     lineState

@@ -7,10 +7,12 @@ import (
 	"unicode/utf8"
 )
 
-// A wide character that does not fit the last column of a row goes to the next row, and leaves a gap. The library
-// counts as if the character were split, so in a line with gaps the writer places the cursor itself.
+// A double-width character that does not fit in the last column wraps to the next row and leaves a one-cell
+// gap. go-prompt's cursor arithmetic ignores such gaps, so on those lines the writer positions the cursor
+// itself.
 
-// fillGaps returns text, which begins at a cell of the line, with a blank in each gap. end is the cell after it.
+// fillGaps returns text with a space in each gap. start is the cell where text begins, and end is the cell
+// after it.
 func fillGaps(text string, start, columns int) (filled string, end int) {
 	if len(text) == utf8.RuneCountInString(text) {
 		return text, start + len(text)
@@ -47,7 +49,8 @@ func (w *writer) placeCursor() {
 	w.placed, w.placedRow = true, cell/w.columns
 }
 
-// CursorUp is the library's first call when it returns to the start of the line.
+// CursorUp moves the cursor up. go-prompt calls it first when returning to the start of the line, so it
+// corrects the distance if placeCursor moved the cursor.
 func (w *writer) CursorUp(rows int) {
 	if !libraryWraps && w.afterScrollbar && rows > 0 { // the row of the menu ends in the last column
 		w.WriteRawStr("\r\n")
@@ -60,7 +63,8 @@ func (w *writer) CursorUp(rows int) {
 	w.ConsoleWriter.CursorUp(rows)
 }
 
-// WriteRaw is how the library goes to the next row after a line that ends with a row.
+// WriteRaw is called by go-prompt to wrap a line that exactly fills a row. It is ignored for a line with
+// gaps, which EraseDown wraps instead.
 func (w *writer) WriteRaw(data []byte) {
 	if !w.inLine || !w.gaps {
 		w.ConsoleWriter.WriteRaw(data)

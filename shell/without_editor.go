@@ -16,7 +16,7 @@ const morePrompt = "> "
 // interrupted is the status of a line that Ctrl-C has stopped.
 const interrupted = 128 + int(syscall.SIGINT)
 
-// runWithoutEditor runs the lines of a terminal that edits them itself.
+// runWithoutEditor runs an interactive shell using only the terminal driver's line editing.
 func (s *Shell) runWithoutEditor(ctx context.Context) int {
 	f := &foreground{childHasSignals: s.Busy}
 	defer s.listen(ctx, func(sig syscall.Signal) { f.deliver(sig) })()

@@ -10,11 +10,11 @@ import (
 
 // SyntaxError is an error in a line.
 type SyntaxError struct {
-	Column int // of the wrong character, from 1
+	Column int // 1-based position of the error
 	Reason string
 
-	form string // correct text to type, or ""
-	more string // if not "", the next lines can complete this one: one of them contains this text
+	form string // a suggested correction, or ""
+	more string // if set, the input is only incomplete, and a later line containing this text can complete it
 }
 
 func (e *SyntaxError) Error() string {
@@ -25,7 +25,7 @@ func (e *SyntaxError) Error() string {
 	return text
 }
 
-// longestForm is the maximum length of the text that a message repeats, in bytes.
+// maxFixLength is the maximum length in bytes of a correction shown in an error.
 const longestForm = 400
 
 // Split splits a line into words like a POSIX shell, but without expansions: blanks end a word, '…' is
@@ -60,8 +60,8 @@ func typedWords(line string, tokens []token) (words []string, raw string) {
 	return append(words, ""), ""
 }
 
-// Quote is the inverse of Split: it returns a line that Split splits into these words. A line of the shell has
-// the same meaning.
+// Quote is the inverse of [Split]: it returns a line that splits into words. A [Shell] parses that line into
+// the same words.
 func Quote(words []string) string {
 	quoted := make([]string, len(words))
 	for i, w := range words {
@@ -77,8 +77,8 @@ func quote(w string) string {
 	return singleQuoted(w)
 }
 
-// needsQuotes reports whether a name, or a beginning of it that Tab may have typed, needs quotes at the start of a
-// path.
+// needsQuotes reports whether name, or a prefix of it that Tab may have inserted, must be quoted at the start
+// of a path.
 func needsQuotes(name string) bool {
 	return quote(name) != name || strings.IndexByte("<>|&;", name[0]) >= 0 || strings.HasPrefix(name, "$?") || strings.Index(name, ">") == 1
 }
@@ -87,9 +87,9 @@ func singleQuoted(w string) string {
 	return shellquote.Quote(w)
 }
 
-// Complete returns the text that completes a word in bash, whose beginning was typed as raw, so that bash
-// expands nothing in it. If raw has opened a quote, it stays open, and quote is the closing quote. ok is false
-// if the word does not begin like raw.
+// Complete extends the partially typed bash word raw to word, escaped so that bash expands nothing. If raw
+// has an open quote, it stays open and quote is the closing character. ok is false if word does not start
+// with the unquoted value of raw.
 func Complete(raw, word string) (text, quote string, ok bool) { return posix.complete(raw, word) }
 
 func (r rules) complete(raw, word string) (text, quote string, ok bool) {
@@ -108,7 +108,7 @@ func (r rules) complete(raw, word string) (text, quote string, ok bool) {
 		rest = shellquote.Escape(rest)
 	case w.quote == `"`:
 		rest = escape(rest, "\"\\$`")
-		if r == posix { // bash replaces ! by an earlier line, also between double quotes
+		if r == posix { // bash performs history expansion even inside double quotes
 			rest = strings.ReplaceAll(rest, "!", `"'!'"`)
 		}
 	case w.quote == "$'":
@@ -124,8 +124,8 @@ func (r rules) complete(raw, word string) (text, quote string, ok bool) {
 	return raw + rest, strings.TrimPrefix(w.quote, "$"), ok
 }
 
-// completeTyped returns how a word of this shell's line is typed to its end, if its start was
-// typed as raw. It fails if the word does not begin as raw does.
+// completeTyped returns word quoted for this shell, continuing the partially typed text raw. ok is false if
+// word does not start with raw.
 func completeTyped(raw, word string) (text string, ok bool) {
 	text, closing, ok := continueTyped(raw, word)
 	if !strings.ContainsAny(raw, `'"\`) && word != "" && needsQuotes(word) {
@@ -134,11 +134,12 @@ func completeTyped(raw, word string) (text string, ok bool) {
 	return text + closing, ok
 }
 
-// continueTyped is completeTyped for a word that may go on, so it returns the closing quote apart. It prefers
-// backslashes, which any text may follow, and lets the lexer decide whether they will do.
+// continueTyped is like completeTyped for a word that may continue, so it returns the closing quote
+// separately. It prefers backslash escapes, which any text may follow, and falls back to quotes if the lexer
+// would misread them.
 func continueTyped(raw, word string) (text, closing string, ok bool) {
 	if strings.ContainsAny(raw, `'"\`) {
-		if text, closing, ok = typed.complete(raw, word); !ok { // a ./ cannot go before what is typed
+		if text, closing, ok = typed.complete(raw, word); !ok { // "./" cannot be inserted before text that is already typed
 			word = strings.TrimPrefix(word, "./")
 			text, closing, ok = typed.complete(raw, word)
 		}
@@ -151,8 +152,8 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 	return strings.TrimSuffix(singleQuoted(word), "'"), "'", ok
 }
 
-// beforeSlash returns the last word of a line, and a form of it that a slash may follow. They differ if it has quotes
-// that it does not need.
+// beforeSlash returns the raw last word of line, and an equivalent form to which a slash can be appended. The
+// two differ if the word has unnecessary quotes.
 func beforeSlash(line string) (raw, form string) {
 	words, raw := unfinished(line)
 	if raw == "" || readsAs(raw+"/", words[len(words)-1]+"/") {
@@ -162,13 +163,13 @@ func beforeSlash(line string) (raw, form string) {
 	return raw, form
 }
 
-// readsAs reports whether a text is this word, also as the name of a command.
+// readsAs reports whether text parses as exactly word, both as a command name and as an argument.
 func readsAs(text, word string) bool {
 	commands, err := parse(text + " " + text)
 	return err == nil && len(commands) == 1 && slices.Equal(commands[0].words, []string{word, word}) && commands[0].statuses == nil
 }
 
-// escape puts a backslash before each of some characters.
+// escape puts a backslash before each byte of word that is in special.
 func escape(word, special string) string {
 	var b strings.Builder
 	for i := range len(word) {

@@ -11,13 +11,14 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// The library knows only colours, of which no pair is readable on every theme. These two stand for attributes.
+// go-prompt supports only colours, and no colour pair is readable in every theme. The writer translates these
+// two colours into text attributes.
 const (
 	faint   = prompt.DarkGray
 	reverse = prompt.White
 )
 
-// These colours tell the writer what the library writes next.
+// These colours are markers that tell the writer which element go-prompt draws next.
 const (
 	ofPrompt     = prompt.Fuchsia
 	ofLine       = prompt.Turquoise
@@ -42,37 +43,38 @@ const (
 	normalText  = "\x1b[0m"
 )
 
-// writer adjusts what the library draws.
+// writer wraps go-prompt's ConsoleWriter to add syntax highlighting and history hints, and to correct line
+// wrapping. It infers the drawing phase from the order of go-prompt's calls.
 type writer struct {
 	prompt.ConsoleWriter
 	term    *terminal
-	hint    string // shown faintly after the line; it fits the row
-	drawing bool   // the library draws the line that is being typed
+	hint    string // dimmed text after the line, truncated to fit the row
+	drawing bool   // go-prompt is drawing the line being edited
 	drawn   bool   // the whole line has been drawn
 
 	highlight func(of prompt.Color, text string) palette.Text // colours the prompt, the line or a suggestion
-	next      prompt.Color                                    // the library's last colour
+	next      prompt.Color                                    // the text colour that go-prompt set last
 
 	prefix       func() string
 	columns      int
 	beforeCursor string // the typed text before the cursor
 	atEnd        bool   // no text follows the cursor
 
-	inLine    bool // the library writes the prompt or the text, and not yet the menu
-	end       int  // the cell after what it has written of them
+	inLine    bool // go-prompt is writing the prompt or the line, not yet the menu
+	end       int  // the cell after the prompt and line text written so far
 	gaps      bool // see fillGaps
-	placed    bool // the cursor is in placedRow of the line, and not where the library has put it
+	placed    bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
 	placedRow int
-	terminal  prompt.ConsoleWriter // set aside while the library's moves are discarded
+	terminal  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
 
-	afterScrollbar bool // the library has just ended a row of the menu
+	afterScrollbar bool // go-prompt has just finished a menu row
 }
 
-// libraryWraps says that the library moves to the next row after the last column. On Windows it expects the
-// console to do that, which one that takes escape sequences does not.
+// libraryWraps reports whether go-prompt moves to the next row after filling the last column. On Windows it
+// leaves that to the console, which does not do it when escape sequences are enabled.
 const libraryWraps = runtime.GOOS != "windows"
 
-// ClearTitle does nothing: the library would clear the window's title after each line.
+// ClearTitle does nothing, to keep go-prompt from clearing the window title after each line.
 func (*writer) ClearTitle() {}
 
 // SetColor sets a colour, or the attribute that it stands for.
@@ -90,8 +92,8 @@ func (w *writer) SetColor(text, background prompt.Color, bold bool) {
 	}
 }
 
-// WriteStr writes text, except the library's warning about a line with more rows than the window: such a line
-// works.
+// WriteStr writes text with highlighting. It replaces go-prompt's warning about a line that is taller than
+// the window, because such a line can still be run.
 func (w *writer) WriteStr(text string) {
 	if text == "Your console window is too small..." {
 		text = normalText + "The line is longer than the window. Enter runs it, Ctrl-C drops it.\r\n"
@@ -131,13 +133,14 @@ func (w *writer) writePlain(text string) {
 	w.ConsoleWriter.WriteStr(text)
 }
 
-// HideCursor is the library's first call when it draws a line.
+// HideCursor is go-prompt's first call when it draws a line.
 func (w *writer) HideCursor() {
 	w.drawing, w.inLine, w.end, w.gaps = true, true, 0, false
 	w.ConsoleWriter.HideCursor()
 }
 
-// EraseDown is what the library calls at the end of the line, so it adds the hint.
+// EraseDown is called by go-prompt after the line's text, so this is where the hint is drawn and gaps are
+// handled.
 func (w *writer) EraseDown() {
 	hasGaps := w.inLine && w.gaps
 	wraps := hasGaps || (!libraryWraps && w.inLine && w.end > 0)
@@ -159,7 +162,7 @@ func (w *writer) EraseDown() {
 	}
 }
 
-// ShowCursor is the library's last call when it draws a line.
+// ShowCursor is go-prompt's last call when it draws a line.
 func (w *writer) ShowCursor() {
 	if w.terminal != nil {
 		w.ConsoleWriter, w.terminal = w.terminal, nil
@@ -171,8 +174,8 @@ func (w *writer) ShowCursor() {
 	w.ConsoleWriter.ShowCursor()
 }
 
-// Flush writes the buffered output. After the typed line it waits for the next key. Otherwise the library may
-// be about to wait for the end of a read.
+// Flush writes the buffered output. After a redraw of the line, it blocks until the next key. Otherwise it
+// wakes the keyboard read, because go-prompt may be about to wait for that read to return.
 func (w *writer) Flush() error {
 	err := w.ConsoleWriter.Flush()
 	if w.drawn {
@@ -184,15 +187,15 @@ func (w *writer) Flush() error {
 	return err
 }
 
-// eraseLine erases the typed line, in which the cursor is in a row, and discards the library's output until
-// resume is called. The library would erase by the width that the window had before a resize.
+// eraseLine erases the line being edited, given the cursor's row within it. It then discards go-prompt's
+// output until resume is called, because go-prompt would erase using the window width from before a resize.
 func (w *writer) eraseLine(row int) {
 	w.placed = false
 	w.CursorUp(row)
 	w.WriteRawStr("\r ") // tmux would save an erase from the top left corner in its scrollback
 	w.ConsoleWriter.EraseDown()
 	w.WriteRawStr("\r")
-	_ = w.ConsoleWriter.Flush() // a closed terminal ends the next read
+	_ = w.ConsoleWriter.Flush() // the next read detects a closed terminal
 	w.ConsoleWriter = &discard{}
 }
 
@@ -203,7 +206,7 @@ type discard struct{ prompt.VT100Writer }
 
 func (*discard) Flush() error { return nil }
 
-// truncate returns the beginning of text that fits into columns, with an ellipsis if that is not all.
+// truncate shortens text to fit into columns, adding an ellipsis if anything was cut.
 func truncate(text string, columns int) string {
 	used, fits := 0, 0
 	for i, r := range text {

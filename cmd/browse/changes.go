@@ -12,13 +12,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// remove leaves the question to rm, which knows how many znodes there are, unless --yes has answered that.
+// remove deletes the selected subtree. Normally rm asks for confirmation, since it knows the znode count.
+// With --yes it does not, so remove asks if the key may have been accidental.
 func (p *page) remove() {
 	path := p.selected
 	p.confirmIf(p.inWord && p.app.Yes, "Delete "+path+" and all below it?", func() { p.run("rm", "-r", path) })
 }
 
-// isSlip reports whether a command and the lines that were typed at its prompts may have been words.
+// mayBeAccidental reports whether a command key and the lines entered at its prompts may have been stray
+// typing. See words.go.
 func (p *page) isSlip(lines ...string) bool {
 	isMeant := func(line string) bool { return !mayBeWords(line) }
 	return p.inWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
@@ -29,7 +31,7 @@ func (p *page) copy() {
 	from := p.selected
 	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
 		if to != "" && to != from {
-			added, extends := strings.CutPrefix(to, from) // a word erases nothing
+			added, extends := strings.CutPrefix(to, from) // stray typing only appends to the prefilled path
 			p.confirmIf(p.inWord || (extends && p.isSlip(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
 		}
 	}}
@@ -63,7 +65,8 @@ func (p *page) create(parent, name, value string) {
 	}
 }
 
-// undo names the last command in its question, because it may be that of another terminal.
+// undo reverts the last journaled command. The confirmation shows that command, because it may have been run
+// from another terminal.
 func (p *page) undo() {
 	last, err := p.app.Journal().Last(p.app.Line.Target.String())
 	if err != nil {
@@ -73,12 +76,12 @@ func (p *page) undo() {
 	p.confirm(fmt.Sprintf("Take back '%s'?", last.Command), p.inWord, func() { p.run("undo", strconv.Itoa(last.ID)) })
 }
 
-// edit gives the terminal to an editor, if the context permits a change. Within a word it asks first, or the rest
-// would be typed into the editor.
+// edit opens the selected value in an editor, unless the context is read-only. If the key was part of a stray
+// word, edit asks first, because the rest of the word would otherwise be typed into the editor.
 func (p *page) edit() {
 	path := p.selected
 	if p.state.ReadOnly || p.running != "" {
-		p.run("edit", path) // prints the refusal
+		p.run("edit", path) // shows why editing is not possible
 		return
 	}
 	p.confirmIf(p.inWord, "Open "+path+" in the editor?", func() {
@@ -86,7 +89,7 @@ func (p *page) edit() {
 			app := p.terminal
 			if app.Run(ctx, []string{"edit", path}) != 0 {
 				fmt.Fprint(app.Err, "Press Enter to go back to the tree. ")
-				_, _ = input.Line(ctx, app.In) // any end of the line will do
+				_, _ = input.Line(ctx, app.In) // continue on EOF or error too
 			}
 		}, func() {
 			p.word = ""

@@ -1,5 +1,7 @@
-// Package browse shows the tree of znodes in full screen. One goroutine owns the page. Requests run in the
-// background, so that no key waits for a server.
+// Package browse implements "zooctl browse", a full-screen znode browser. A single goroutine owns the UI
+// state. Requests run in the background, so key handling never waits for a server.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package browse
 
 import (
@@ -55,7 +57,7 @@ the commands. If a stray word may have asked for a change, only Tab followed by 
 				stat, err = conn.Stat(ctx, at)
 				return err
 			})
-			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // an unreadable znode exists
+			if err != nil && !errors.Is(err, ops.ErrNoAuth) { // ErrNoAuth still shows that the znode exists
 				return err
 			}
 			defer a.KeepEnsemble()()

@@ -27,7 +27,7 @@ func (p *page) runIn(dir string, words ...string) {
 		status := p.app.Nested(cli.Streams{In: talk, Out: talk, Err: talk, CanPrompt: true}).Run(ctx, words)
 		return func() {
 			p.running, p.failed = "", status != 0
-			if p.question == talk.asked { // --timeout has ended the command
+			if p.question == talk.asked { // the command timed out while its question was open
 				p.question = nil
 			}
 			p.read()
@@ -35,16 +35,16 @@ func (p *page) runIn(dir string, words ...string) {
 	})
 }
 
-// commandIO is the stdin and stderr of a command that runs in the background.
+// commandIO connects the standard streams of a background command to the page.
 type commandIO struct {
 	page    *page
-	ctx     context.Context // of the command
+	ctx     context.Context // the command's context
 	answers chan string
 	left    string    // the unread rest of the user's last answer
-	asked   *question // the last one
+	asked   *question // the command's most recent question
 
-	keyCount int  // of the page, when the command began or got its last answer
-	inWord   bool // a part of a word has begun the command
+	keyCount int  // page.keyCount when the command started or was last answered
+	inWord   bool // the command was triggered by a letter within a word
 }
 
 // Write shows text. Text without a final newline is a question.
@@ -55,7 +55,7 @@ func (t *commandIO) Write(b []byte) (int, error) {
 			t.page.addMessage(text)
 			return
 		}
-		strict := t.inWord || t.page.keyCount != t.keyCount // the word may have gone on meanwhile, as "deploy" does
+		strict := t.inWord || t.page.keyCount != t.keyCount // keys typed since the command started suggest a stray word, such as "deploy"
 		t.asked = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, done: func(yes bool) {
 			t.keyCount = t.page.keyCount
 			answer := "n\n"

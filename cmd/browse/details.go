@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// paneNameRows is the most rows that a name takes beside the tree.
+// paneNameRows is the maximum number of rows for a path in the details pane.
 const paneNameRows = 4
 
 // details describes the selected znode: its name, its value, its ACL and its Stat.
@@ -37,7 +37,8 @@ func (p *page) paneRows(width int) []screen.Row {
 	return append(rows, d.tail...)
 }
 
-// name returns the path of the selected znode. The whole page adds the stored form of a decoded one.
+// name returns the rows that show the selected path. If the path was decoded for display, the pager also
+// shows its stored form.
 func (p *page) name(width int) []screen.Row {
 	readable := render.ReadableName(p.selected)
 	rows := wrapped(readable, width, palette.Bold)
@@ -50,7 +51,7 @@ func (p *page) name(width int) []screen.Row {
 	return rows
 }
 
-// metadata returns an empty row, and then what is known of the selected znode besides its value.
+// metadata returns a blank row followed by the ACL and Stat of the selected znode, as far as they are loaded.
 func (p *page) metadata(width int) []screen.Row {
 	const labelWidth = 9
 	rows := []screen.Row{nil}
@@ -91,7 +92,7 @@ func (p *page) metadata(width int) []screen.Row {
 	return rows
 }
 
-// localTime formats a time in the user's zone. The servers' own znodes have no time.
+// localTime formats t in the local time zone. Built-in znodes have a zero timestamp, shown as "-".
 func localTime(t time.Time) string {
 	if t.UnixMilli() == 0 {
 		return "-"

@@ -76,7 +76,7 @@ func (p *page) heading(width int, position string) screen.Row {
 	return screen.Text(left).Beside(width-len(right), screen.Text(right)).In(screen.Style(style))
 }
 
-// panes is the tree, with the selected znode beside it where there is room.
+// panes draws the tree and, if the window is wide enough, the details pane beside it.
 func (p *page) panes(width int) []screen.Row {
 	lines := p.view()
 	if width < minTwoPaneWidth {
@@ -141,7 +141,7 @@ func (p *page) rowOf(l line, width int) screen.Row {
 	return append(row, screen.Span{}).Beside(width-render.Width(right.Text), screen.Row{right})
 }
 
-// soughtIn returns what is marked in the name of a znode: the filter of its list, or else the text of the search.
+// highlightFor returns the text to highlight in a znode's name: its parent's filter, or else the search text.
 func (p *page) soughtIn(path string) string {
 	if d := p.root.find(ops.Parent(path)); d != nil && d.filter != "" {
 		return d.filter
@@ -152,7 +152,7 @@ func (p *page) soughtIn(path string) string {
 	return ""
 }
 
-// summary says how many children a znode has, or else how large it is.
+// summary formats a znode's child count, or its data size if it has no children.
 func summary(children, size int32) string {
 	switch children {
 	case 0:
@@ -163,7 +163,7 @@ func summary(children, size int32) string {
 	return fmt.Sprintf("%d children", children)
 }
 
-// shortError is a failure without the operation and the path, which are on the screen.
+// shortError formats err without the operation and path, which are already on the screen.
 func shortError(err error) string {
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
 		err = bad.Err
@@ -179,7 +179,7 @@ func (p *page) bottom(width, height int) []screen.Row {
 	switch {
 	case p.question != nil:
 		last = p.question.rows(width)
-		if most = max(most, min(len(last), height-1)); len(last) > most { // the beginning says what is asked
+		if most = max(most, min(len(last), height-1)); len(last) > most { // keep the start of the question and the answer row
 			return append(last[:max(1, most-1)], last[len(last)-1])
 		}
 	case p.prompt != nil:
@@ -204,7 +204,7 @@ func (p *page) bottom(width, height int) []screen.Row {
 	return append(rows[:min(len(rows), most-len(last))], last...)
 }
 
-// states returns a line for the search, the filter and the command that go on.
+// statusLines returns one line each for the active search, filter and running command.
 func (p *page) states() []string {
 	var states []string
 	if p.pager != nil {
@@ -221,7 +221,7 @@ func (p *page) states() []string {
 	return states
 }
 
-// keys names as many keys as there is room for.
+// keys returns the key help row, with as many bindings as fit in width.
 func (p *page) keys(width int) screen.Row {
 	var row screen.Row
 	for _, b := range p.bindings() {

@@ -12,11 +12,13 @@ type binding struct {
 	keys  []string
 	shown string // the keys in the bottom line and on the help page
 	short string // the action in the bottom line; empty hides the binding there
-	long  string // the same on the help page
+	long  string // the description on the help page
 	do    func(*page)
 }
 
-// treeBindings are in the order in which a narrow window drops them, last first.
+// treeBindings returns the tree view's key bindings, most important first: a narrow window omits the last
+// ones.
+//
 // Not advice: the help page.
 func treeBindings() []binding {
 	return []binding{
@@ -49,7 +51,7 @@ func treeBindings() []binding {
 	}
 }
 
-// bindings returns the keys of what fills the window.
+// bindings returns the key bindings of the active view, the pager or the tree.
 func (p *page) bindings() []binding {
 	if p.pager != nil {
 		return pagerBindings()
@@ -57,7 +59,7 @@ func (p *page) bindings() []binding {
 	return treeBindings()
 }
 
-// Key handles a key. One without a meaning does nothing.
+// Key handles a key press. Unbound keys are ignored.
 func (p *page) Key(key string) {
 	p.messages, p.failed, p.added = nil, false, ""
 	p.keyCount++

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// askFilter narrows a list of children with each key: those of the selected znode if it is open, or else the
-// list that it is in.
+// askFilter prompts for a filter and applies it as the user types. It filters the selected znode's children
+// if the znode is expanded, and its siblings otherwise.
 func (p *page) askFilter() {
 	d := p.root.find(p.selected)
 	if d == nil {
@@ -35,13 +35,13 @@ func (p *page) askFilter() {
 	}
 }
 
-// narrow shows only the children whose names have a text, in any case.
+// setFilter shows only the children whose names contain filter, ignoring case.
 func (d *dir) narrow(filter string) {
 	d.filter = filter
 	d.list(d.all)
 }
 
-// narrowed returns the first open znode with a filter, or nil.
+// firstFiltered returns the first expanded znode that has a filter, or nil.
 func (d *dir) narrowed() *dir {
 	if d.filter != "" {
 		return d
@@ -54,17 +54,18 @@ func (d *dir) narrowed() *dir {
 	return nil
 }
 
-// widen ends the filters of d and of what is open below it.
+// clearFilters removes the filters of d and its expanded descendants.
 func (d *dir) widen() {
 	for n := d.narrowed(); n != nil; n = d.narrowed() {
 		n.narrow("")
 	}
 }
 
-// listing is the children of a znode, prepared in the background so that a key need not.
+// listing holds a znode's child names. They are sorted and case-folded in the background to keep key handling
+// fast.
 type listing struct {
 	names  []string // in the order of children.Compare
-	folded []string // each name in lower case, as it is stored and as it is shown
+	folded []string // each name in lower case, followed by its decoded form if that differs
 }
 
 func newListing(names []string) listing {
@@ -79,7 +80,7 @@ func newListing(names []string) listing {
 	return l
 }
 
-// namesWith returns the names that have a text.
+// namesWith returns the names that contain text, ignoring case.
 func (l listing) namesWith(text string) []string {
 	if text == "" {
 		return l.names

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// page is the tree on the screen, and what is known of the znodes in view.
+// page is the browser's UI state, including cached data for the visible znodes.
 type page struct {
 	app      *cli.App // for commands in the background
 	terminal *cli.App // for commands that take over the terminal
@@ -18,7 +18,7 @@ type page struct {
 
 	root     *dir
 	selected string // path
-	added    string // a new znode, which is selected when it appears, unless a key comes before
+	added    string // a new znode to select when it appears; cleared by the next key press
 	row      int    // the last known row of the selected znode
 	top      int    // the first row in view
 	height   int    // rows of the tree or the pager in view
@@ -29,16 +29,16 @@ type page struct {
 	search           *search
 	pager            *pager // nil while the tree is shown
 	prompt           *prompt
-	question         *question     // it has the keys before prompt
-	messages         []string      // until the next key
-	failed           bool          // the messages are those of a command that has failed
+	question         *question     // receives keys in preference to prompt
+	messages         []string      // shown until the next key press
+	failed           bool          // the messages come from a failed command
 	running          string        // the command in the background
-	warned           bool          // the user knows that leaving cancels the command
+	warned           bool          // the user was warned that quitting cancels the command
 	outputAfterClose *bytes.Buffer // the command's messages after the window closed
 
-	keyCount int    // of all keys so far
-	word     string // the characters that were typed in the tree since any other key
-	inWord   bool   // the last key in the tree was a part of a word
+	keyCount int    // number of key presses so far
+	word     string // the current run of printable characters typed in the tree view
+	inWord   bool   // the last key in the tree view continued a word; see words.go
 }
 
 func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *page {
@@ -64,7 +64,7 @@ func (p *page) choose(row int) {
 	}
 }
 
-// current returns the row of the selected znode. If that is gone, another one takes its place.
+// selectedRow returns the row of the selected znode. If the znode is gone, it selects a neighbour.
 func (p *page) current() int {
 	if p.added != "" {
 		if _, appeared := p.root.row(p.added); appeared {
@@ -80,7 +80,7 @@ func (p *page) current() int {
 		p.row = row + 1
 		return p.row
 	}
-	if p.root.find(ops.Parent(p.selected)).isUnread() { // it has yet to appear
+	if p.root.find(ops.Parent(p.selected)).isUnread() { // the parent's children are still loading
 		return p.row
 	}
 	p.choose(min(row+1, p.root.below()))
@@ -145,7 +145,7 @@ func (p *page) collapse() {
 	p.selected = ops.Parent(p.selected)
 }
 
-// reveal selects a znode, opens all above it, and ends the filters.
+// reveal selects a znode, expands its ancestors and clears all filters.
 func (p *page) reveal(path string) {
 	var above []string
 	for at := path; at != "/"; at = ops.Parent(at) {

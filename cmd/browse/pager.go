@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// document is a text between two groups of rows.
+// document is a long text with header and footer rows.
 type document struct {
 	head []screen.Row
 	text *text
@@ -21,7 +21,8 @@ func (d document) count(limit int) int {
 	return min(limit, len(d.head)+d.text.count(limit)+len(d.tail))
 }
 
-// row returns a row that count has found. match is the index of the current match.
+// row returns row n, which an earlier call to count must have covered. match is the index of the current
+// match.
 func (d document) row(n, match int) screen.Row {
 	if n < len(d.head) {
 		return d.head[n]
@@ -37,9 +38,9 @@ func (d document) row(n, match int) screen.Row {
 type pager struct {
 	help   bool
 	top    int    // the first row in view
-	sought string // what "/" has asked for
+	sought string // the search text entered after "/"
 	match  int    // the index of the current match
-	behind *pager // what Esc returns to; nil is the tree
+	behind *pager // the pager that Esc returns to; nil means the tree
 }
 
 func (p *page) showValue() { p.pager = &pager{} }
@@ -50,7 +51,7 @@ func (p *page) showHelp() {
 	}
 }
 
-// pagerBindings are the keys of a pager, which are those of less.
+// pagerBindings returns the pager's key bindings, which follow less(1).
 func pagerBindings() []binding {
 	scroll := func(rows func(height int) int) func(*page) {
 		return func(p *page) { p.pager.top = max(0, p.pager.top+rows(p.height)) }
@@ -68,7 +69,7 @@ func pagerBindings() []binding {
 		{keys: []string{"ctrl+u", "u"}, do: scroll(func(height int) int { return -height / 2 })},
 		{keys: []string{"ctrl+d", "d"}, do: scroll(func(height int) int { return height / 2 })},
 		{keys: []string{"home", "g"}, do: func(p *page) { p.pager.top = 0 }},
-		{keys: []string{"end", "G"}, do: func(p *page) { p.pager.top = math.MaxInt32 / 2 }}, // drawing finds the last row
+		{keys: []string{"end", "G"}, do: func(p *page) { p.pager.top = math.MaxInt32 / 2 }}, // pagerRows clamps this to the last page
 		{keys: []string{"?"}, do: (*page).showHelp},
 		{keys: []string{"ctrl+c"}, do: (*page).quit},
 	}
@@ -105,10 +106,10 @@ func (p *page) pagerRows() (rows []screen.Row, position string) {
 	return rows, fmt.Sprintf("%s of %d, %d%%", position, d.text.lines, 100*int64(last.to)/int64(len(d.text.Plain)))
 }
 
-// askSought asks what to search for, and shows the first match from the top of the window on.
+// askQuery prompts for a search text and shows the first match at or below the top of the window.
 func (p *page) askSought() {
 	p.prompt = &prompt{question: "/", done: func(typed string) {
-		if typed == "" { // as in less
+		if typed == "" { // repeat the previous search, as less does
 			p.showMatch(p.pager.match + 1)
 			return
 		}
@@ -121,7 +122,7 @@ func (p *page) askSought() {
 	}}
 }
 
-// showMatch makes a match the current one, and scrolls to it. The first follows the last.
+// showMatch selects a match and scrolls to it. The index wraps around.
 func (p *page) showMatch(index int) {
 	d := p.document()
 	n := len(d.text.matches)
@@ -133,12 +134,12 @@ func (p *page) showMatch(index int) {
 	}
 	p.pager.match = (index + n) % n
 	row := len(d.head) + d.text.rowAt(d.text.matches[p.pager.match].From)
-	if row < p.pager.top || row >= p.pager.top+p.height-1 { // the last row may give way to the state of the search
+	if row < p.pager.top || row >= p.pager.top+p.height-1 { // the search status may cover the last row
 		p.pager.top = max(0, row-p.height/3)
 	}
 }
 
-// pagerSearchState says which match is the current one, or "" if there is no search.
+// pagerSearchState returns the status line of the pager's search, or "" if there is no search.
 func (p *page) pagerSearchState() string {
 	if p.pager.sought == "" {
 		return ""

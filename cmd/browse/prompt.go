@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// prompt is a line that is typed at the bottom of the window.
+// prompt is a text input at the bottom of the window.
 type prompt struct {
 	question, typed string
 	done            func(typed string)
@@ -41,7 +41,7 @@ func (p *page) typeInto(key string) {
 	}
 }
 
-// Paste takes text for the line that is typed.
+// Paste appends pasted text to the active prompt, if any.
 func (p *page) Paste(text string) {
 	if p.prompt != nil && p.question == nil {
 		p.prompt.set(p.prompt.typed + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals send a line break as Enter

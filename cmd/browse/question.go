@@ -7,11 +7,12 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// question comes before a write. Its yes is y and Enter, unless a word may have asked it. Tab and then y, which
-// no word contains, is always a yes.
+// question is a confirmation prompt for a write. Normally "y" followed by Enter confirms. A strict question
+// accepts only Tab followed by "y", a sequence that no stray word contains. That sequence confirms any
+// question.
 type question struct {
 	text   string
-	strict bool // a word may have asked it
+	strict bool // stray typing may have triggered the question
 	typed  []string
 	armed  bool // the last key was Tab
 	done   func(yes bool)
@@ -28,7 +29,7 @@ func (p *page) confirm(text string, strict bool, write func()) {
 	}}
 }
 
-// confirmIf runs write at once, unless its keys may have been a slip.
+// confirmIf asks a strict question before write if accidental is set. Otherwise it calls write immediately.
 func (p *page) confirmIf(slip bool, text string, write func()) {
 	if slip {
 		p.confirm(text, true, write)
@@ -37,15 +38,15 @@ func (p *page) confirmIf(slip bool, text string, write func()) {
 	}
 }
 
-// answer handles a key while a question is open. Other keys than its own leave it open, so that it swallows
-// the rest of a word.
+// answer handles a key while a question is open. Ordinary characters leave the question open, so that it
+// absorbs the rest of a stray word.
 func (p *page) answer(key string) {
 	q := p.question
 	yes := q.armed && strings.EqualFold(key, "y")
 	q.armed = key == "tab"
 	switch {
 	case key == "enter":
-		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // not "yes", which ends "dyes"
+		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // "yes" is not accepted, or typing "dyes" would delete
 		fallthrough
 	case yes, key == "esc", key == "ctrl+c":
 		p.question = nil

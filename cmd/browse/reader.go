@@ -23,10 +23,10 @@ const (
 
 // reader caches the results of reads.
 type reader struct {
-	stats   map[string]ops.Found // of the rows in view
+	stats   map[string]ops.Found // results for the visible rows, by path
 	wanted  []string             // the rows in view when the last read began
-	since   time.Time            // when the read that is under way began; zero: there is none
-	err     error                // of the last read
+	since   time.Time            // start of the read in flight; zero if there is none
+	err     error                // the last read's error
 	clients map[int64]string     // addresses by session
 	asked   time.Time            // when the servers were last asked for clients
 }
@@ -38,7 +38,7 @@ type value struct {
 	data     []byte
 	text     *text
 	aversion int32
-	acl      []string // its entries, or why they are unknown
+	acl      []string // formatted ACL entries, or the reason they could not be read
 	err      error
 }
 
@@ -55,7 +55,7 @@ func (p *page) tick() {
 	})
 }
 
-// refresh reads what has come into view.
+// refresh starts a read if the selection or the visible rows have changed.
 func (p *page) refresh() {
 	if p.value.path != p.selected || !slices.Equal(p.inView(), p.reader.wanted) {
 		p.read()
@@ -93,14 +93,15 @@ func (p *page) read() {
 					p.reader.stats[path] = found[i]
 				}
 				p.value = now
-				p.refresh() // what has come into view meanwhile
+				p.refresh() // the view may have changed during the read
 			}
 			p.nameOwner()
 		}
 	})
 }
 
-// readAll runs in the background.
+// readAll fetches the Stat of each path, and the selected znode's data and ACL unless old is still current.
+// It runs in the background.
 func (p *page) readAll(ctx context.Context, paths []string, selected string, old value) ([]ops.Found, value, error) {
 	conn, err := p.app.Conn(ctx)
 	if err != nil {
@@ -140,13 +141,13 @@ func readACL(ctx context.Context, conn *ops.Conn, path string) ([]string, error)
 	return entries, err
 }
 
-// isRefusal reports whether err is about one znode, and not about the servers.
+// isZnodeError reports whether err concerns a single znode rather than the connection.
 func isRefusal(err error) bool {
 	var failures ops.Failures
 	return err != nil && failures.Add(err) == nil
 }
 
-// follow keeps the list of children of d up to date until d is closed.
+// follow keeps d's child list up to date until d is collapsed.
 func (p *page) follow(d *dir) {
 	p.window.Do(func(ctx context.Context) func() {
 		var list children.List
@@ -158,7 +159,7 @@ func (p *page) follow(d *dir) {
 		return func() {
 			select {
 			case <-d.done:
-				return // it was closed meanwhile
+				return // collapsed during the read
 			default:
 			}
 			switch {
@@ -201,7 +202,7 @@ func (p *page) rereadOnChange(d *dir, list children.List) {
 	})
 }
 
-// nameOwner finds out which client owns the selected znode.
+// lookUpOwner finds the address of the client that owns the selected ephemeral znode.
 func (p *page) nameOwner() {
 	owner := p.reader.stats[p.selected].Stat.EphemeralOwner
 	if _, known := p.reader.clients[owner]; owner == 0 || known || time.Since(p.reader.asked) < clientsPause {

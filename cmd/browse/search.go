@@ -70,7 +70,7 @@ func (p *page) startSearch(text string) {
 	})
 }
 
-// scan calls f for each znode until it returns false. Znodes that may not be read are passed over.
+// scan calls f for each znode until f returns false. It skips unreadable znodes.
 func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	conn, err := p.app.Conn(ctx)
 	if err != nil {
@@ -87,7 +87,8 @@ func (p *page) scan(ctx context.Context, f func(path string) bool) error {
 	return nil
 }
 
-// matches compares without regard to case: the name, or the path if text has a slash.
+// matches reports whether the znode's name contains text, ignoring case. If text contains a slash, the whole
+// path is searched.
 func matches(path, text string) bool {
 	if !strings.Contains(text, "/") {
 		path = ops.Base(path)
@@ -95,7 +96,7 @@ func matches(path, text string) bool {
 	return strings.Contains(strings.ToLower(path), strings.ToLower(text))
 }
 
-// matchesDecoded compares with a name that the tree shows decoded.
+// matchesDecoded is like matches for the decoded name that the tree displays.
 func matchesDecoded(path, text string) bool {
 	name := ops.Base(path)
 	shown := render.ReadableName(name)
@@ -118,7 +119,7 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	if len(found) == 0 {
 		return
 	}
-	slices.SortFunc(s.found, inTreeOrder) // the scan goes by bytes
+	slices.SortFunc(s.found, inTreeOrder) // the scan yields byte order, which differs from display order
 	if current == "" || (s.at == 0 && p.selected == current && p.pager == nil) {
 		p.reveal(s.found[0])
 	} else {
@@ -126,7 +127,7 @@ func (p *page) addMatches(s *search, visited int, found []string) {
 	}
 }
 
-// inTreeOrder compares paths name by name.
+// inTreeOrder compares paths component by component, in display order.
 func inTreeOrder(x, y string) int {
 	for x != "" && y != "" {
 		var m, n string
@@ -141,7 +142,7 @@ func inTreeOrder(x, y string) int {
 
 const noSearch = "there is no match to go to: / searches"
 
-// selectNextMatch selects another match.
+// selectNextMatch moves the selection by n matches, wrapping around.
 func (p *page) selectNextMatch(n int) {
 	s := p.search
 	if s == nil || len(s.found) == 0 {

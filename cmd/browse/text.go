@@ -11,19 +11,19 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// hangingIndent sets the further rows of an indented line apart from the next line.
+// hangingIndent is the extra indentation for the continuation rows of an indented line.
 const hangingIndent = 2
 
 // text is a long text that is wrapped on demand.
 type text struct {
 	palette.Text
-	lines int // before wrapping
+	lines int // line count before wrapping
 
 	width int
-	rows  []textRow // those found so far
+	rows  []textRow // the rows wrapped so far
 
 	sought  string
-	matches []palette.Span // of sought
+	matches []palette.Span // occurrences of query
 }
 
 // textRow is a line of a text, or a part of one.
@@ -34,7 +34,7 @@ type textRow struct {
 }
 
 func newText(t palette.Text) *text {
-	t.Plain = strings.ReplaceAll(t.Plain, "\t", "    ") // no tab comes before a span
+	t.Plain = strings.ReplaceAll(t.Plain, "\t", "    ") // tabs never precede a span, so span offsets stay valid
 	lines := strings.Count(t.Plain, "\n")
 	if t.Plain != "" && !strings.HasSuffix(t.Plain, "\n") {
 		lines++
@@ -83,7 +83,7 @@ func (t *text) addRow() bool {
 	return true
 }
 
-// furtherIndent returns the indentation of the rows that continue the first row of a line.
+// continuationIndent returns the indentation of a line's continuation rows, given its first row.
 func (t *text) furtherIndent(first string) int {
 	indent := len(first) - len(strings.TrimLeft(first, " "))
 	if indent == 0 {
@@ -126,7 +126,8 @@ func fitting(s string, width int) int {
 	return len(s)
 }
 
-// draw returns a row that count has found. current is the index of a match.
+// draw renders row n, which an earlier call to count must have covered. current is the index of the selected
+// match.
 func (t *text) draw(n, current int) screen.Row {
 	r := t.rows[n]
 	row := screen.Text(strings.Repeat(" ", r.indent))
@@ -141,17 +142,17 @@ func (t *text) draw(n, current int) screen.Row {
 			row = append(row, span(t.Plain[part.From:part.To], part.Style))
 		}
 	}
-	return append(row, screen.Span{}) // the blanks after a row take the style of its end
+	return append(row, screen.Span{}) // padding inherits the style of the last span
 }
 
-// seek marks the matches of a search; "" has none.
+// highlight marks all occurrences of query. An empty query clears the marks.
 func (t *text) seek(sought string) {
 	if sought != t.sought {
 		t.sought, t.matches = sought, matchesIn(t.Plain, sought)
 	}
 }
 
-// matchesIn returns where sought occurs in s, without regard to case.
+// matchesIn returns the occurrences of query in s, ignoring case.
 func matchesIn(s, sought string) []palette.Span {
 	if sought == "" {
 		return nil

@@ -10,15 +10,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// dir is an open znode. Only open znodes take an entry of their own, so that one with 100,000
-// children costs no more than their names.
+// branch is an expanded znode. Collapsed children are stored only as names, so a znode with 100,000 children
+// stays cheap.
 type dir struct {
 	path   string
 	all    listing
 	filter string
-	names  []string // those of all that pass the filter
-	open   []*dir   // the children that are open, in the same order
-	read   bool     // names are known
+	names  []string // the children that match filter
+	open   []*dir   // the expanded children, in the same order
+	read   bool     // the children have been listed
 	err    error    // why the children could not be listed
 	done   chan struct{}
 }
@@ -27,12 +27,12 @@ type dir struct {
 type line struct {
 	path  string
 	depth int
-	open  *dir // nil if it is closed
+	open  *dir // nil if collapsed
 }
 
 func newDir(path string) *dir { return &dir{path: path, done: make(chan struct{})} }
 
-// index returns the place of a name in d.names, and whether it is there.
+// index returns the sorted position of name in d.names and whether it is present.
 func (d *dir) index(name string) (int, bool) {
 	return slices.BinarySearchFunc(d.names, name, children.Compare)
 }
@@ -73,7 +73,7 @@ func (d *dir) yield(skip *int, depth int, yield func(line) bool) bool {
 	return d.closed(next, len(d.names), skip, depth, yield)
 }
 
-// closed yields children that are closed, from one index to another.
+// yieldCollapsed yields the rows of the collapsed children d.names[from:to].
 func (d *dir) closed(from, to int, skip *int, depth int, yield func(line) bool) bool {
 	skipped := min(*skip, to-from)
 	*skip -= skipped
@@ -102,7 +102,7 @@ func (d *dir) row(path string) (int, bool) {
 	return n, found && rest == ""
 }
 
-// find returns the open znode at path, or nil.
+// find returns the expanded znode at path, or nil.
 func (d *dir) find(path string) *dir {
 	if d.path == path {
 		return d
@@ -115,7 +115,7 @@ func (d *dir) find(path string) *dir {
 	return nil
 }
 
-// expand opens the child at path, which is closed.
+// expand expands the collapsed child at path.
 func (d *dir) expand(path string) *dir {
 	sub := newDir(path)
 	i, _ := slices.BinarySearchFunc(d.open, ops.Base(path), func(s *dir, name string) int {
@@ -125,13 +125,13 @@ func (d *dir) expand(path string) *dir {
 	return sub
 }
 
-// collapse closes the child sub.
+// collapse collapses the child sub and stops watching it.
 func (d *dir) collapse(sub *dir) {
 	d.open = slices.DeleteFunc(d.open, func(s *dir) bool { return s == sub })
 	sub.end()
 }
 
-// end ends the watches of d and of all that is open below it.
+// stopWatching stops the watches of d and its expanded descendants.
 func (d *dir) end() {
 	close(d.done)
 	for _, sub := range d.open {
@@ -139,7 +139,7 @@ func (d *dir) end() {
 	}
 }
 
-// list replaces the names of the children. Those that are gone or hidden are closed.
+// setChildren replaces the child list and collapses children that were deleted or filtered out.
 func (d *dir) list(all listing) {
 	d.all, d.names = all, all.namesWith(d.filter)
 	d.open = slices.DeleteFunc(d.open, func(sub *dir) bool {

@@ -6,10 +6,12 @@ import (
 	"unicode/utf8"
 )
 
-// Letters are commands in the tree, so a word that is typed there by mistake can ask for a change and answer the
-// question too: "ready" ends with d and y. This file tells words from commands.
+// Single letters are commands in the tree view, so a word typed there by mistake can both request a change
+// and confirm it: "ready" ends with d (delete) and y (yes). This file distinguishes such stray words from
+// commands.
 
-// harmless are the letters after which the next one is still a command: they move, or fill the clipboard.
+// harmlessKeys only navigate or copy to the clipboard. A letter that follows them still counts as a
+// deliberate command.
 const harmless = "hjklgGnNyY"
 
 // character returns what a key types, or "" for a key such as Enter or an arrow.
@@ -25,12 +27,12 @@ func character(key string) string {
 
 // continuesWord reports whether a key in the tree is a part of a word, given the characters just before it.
 func continuesWord(before, key string) bool {
-	isGuy := strings.EqualFold(before+key, "gu") // the only word that is a move, a command and its yes
+	isGuy := strings.EqualFold(before+key, "gu") // "guy" is the only word that spells a move, a command (undo) and its confirmation
 	return strings.Trim(before, harmless) != "" || isGuy
 }
 
-// mayBeWords reports whether a line at a prompt may be the rest of a word, as "ache" is after c, or a command of
-// less, vim or k9s.
+// mayBeWords reports whether input at a prompt may be the rest of a stray word, such as "ache" after the c
+// key, or a less, vim or k9s command typed out of habit.
 func mayBeWords(line string) bool {
 	first, _ := utf8.DecodeRuneInString(line)
 	return line == "" || (!strings.ContainsFunc(line, unicode.IsDigit) && (unicode.IsLetter(first) || strings.ContainsRune(" ':/?&", first)))

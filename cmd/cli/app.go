@@ -27,21 +27,21 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// App is the input, output and settings of one command line. State that outlives a line is in ShellState.
+// App holds the streams and settings of one invocation. State that outlives an invocation is in [ShellState].
 type App struct {
 	In         io.Reader
 	Out, Err   io.Writer
 	Terminal   bool // Out is a terminal
-	Answerable bool // see [App.CanPrompt]
-	NoPager    bool // no answer waits for a key
+	Answerable bool // the user can answer prompts; see [App.CanPrompt]
+	NoPager    bool // never send output to a pager
 
 	settings
 	Line  line
 	Shell *ShellState
 }
 
-// settings are the global flags. A line in a shell starts with those of the
-// shell's own line.
+// settings holds the global flags. A command in a shell inherits the settings that the shell was started
+// with.
 type settings struct {
 	auth           []string
 	tls            tlsFlags
@@ -57,39 +57,38 @@ type settings struct {
 	trace          bool
 	fenced         bool
 	Quiet          bool                // print errors, but no notices
-	outerFlags     []target.BoundFlags // of the enclosing lines, the outermost first
+	outerFlags     []target.BoundFlags // flags of the enclosing invocations, outermost first
 	IsSet          map[string]bool     // the settings that a flag or the environment has set
 }
 
-// line is the state of the line that runs.
+// line is the state of the current invocation.
 type line struct {
 	began    time.Time
 	Words    []string
-	read     token.Line // the words, taken apart
+	read     token.Line // Words, tokenized
 	cmd      *cobra.Command
-	Ensemble Ensemble // named by its flags
+	Ensemble Ensemble // the ensemble selected by flags
 	Target   *Target  // the resolved ensemble; nil until the first use
 
-	flags    *pflag.FlagSet // the global ones; nil until they are parsed
-	flagsFor Ensemble       // the only ensemble that gets their identities and TLS settings, if there is one
+	flags    *pflag.FlagSet // the global flags; nil until parsed
+	flagsFor Ensemble       // if set, authentication and TLS flags apply only to this ensemble
 
 	answer           answerState
 	answered         bool   // a YAML document was printed
 	missing, nearest string // a path that does not exist, and a similar one that does
 
-	confirmed bool            // the user has agreed to its writes
-	unsaved   *mutation.Mark  // nil unless the command does its own writing
-	selectors *selector.Tally // nil unless the command has any
+	confirmed bool            // the user has confirmed the command's writes
+	unsaved   *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
+	selectors *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
 	departure    *subprocess.Departure
-	lastSession  *ops.Conn // of DialAfter
+	lastSession  *ops.Conn // the previous session, for the dialer in deprecated.go
 	service      bool      // waits for servers indefinitely
-	chosenBefore bool      // the ensemble is that of 'context use': nothing on the line or in the environment named it
-	Running      runFlags  // the flags of commands that run another under a lock
+	chosenBefore bool      // the ensemble comes from 'context use', not from a flag or environment variable
+	Running      runFlags  // flags for running a child command under a lock
 }
 
-// New returns an App with nothing set, for the line that starts a program. newRoot makes the
-// tree of commands for each line.
+// New returns a top-level App with default settings. newRoot builds the command tree for each invocation.
 func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot func(*App) *cobra.Command) App {
 	return App{
 		In: in, Out: out, Err: err,
@@ -98,11 +97,11 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 	}
 }
 
-// Run runs one line and returns its exit status. It is the only way in: Main
-// calls it with the program's arguments, a shell with the words of each line.
+// Run executes one command line and returns its exit code. It is the single entry point: Main calls it with
+// the program's arguments, and a shell with the words of each line.
 //
-// Each line gets a copy of App and a tree of its own, because cobra keeps flag
-// values and the context from one run of a tree to the next.
+// Each invocation gets a copy of the App and a new command tree, because cobra retains flag values and the
+// context between runs of a tree.
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
@@ -112,7 +111,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	defer func() {
 		if r := recover(); r != nil {
 			stack := debug.Stack()
-			if again, ok := r.(interface{ Stack() []byte }); ok { // a panic of another goroutine, raised again here
+			if again, ok := r.(interface{ Stack() []byte }); ok { // re-raised from another goroutine; use the original stack
 				stack = again.Stack()
 			}
 			status = a.Report(ctx, &panicked{r, stack})
@@ -134,8 +133,8 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	return status
 }
 
-// Begin runs before every command: it completes the settings, and refuses a write that
-// --read-only, the context or a lost lock forbids.
+// Begin runs before every command. It resolves and validates the settings and arguments, and rejects writes
+// forbidden by --read-only, the context or a lost lock.
 func (a *App) Begin(cmd *cobra.Command) error {
 	a.Line.cmd = cmd
 	if rate, given := spec.RateOf(cmd); given {
@@ -192,7 +191,7 @@ func (a *App) Paths(args []string) []string {
 	return paths
 }
 
-// Print shows an answer.
+// Print writes a command's result in the selected output format, through a pager if appropriate.
 func (a *App) Print(v render.View) error {
 	if a.Shell.Show != nil && a.Terminal && a.Output == "text" {
 		if shown, err := a.Shell.Show(a.Line.cmd.Context(), a, v); shown {
@@ -208,7 +207,7 @@ func (a *App) Print(v render.View) error {
 func (a *App) printTo(w io.Writer, v render.View) error {
 	if a.Output == "yaml" {
 		if a.Line.answered && !render.IsStream(v) {
-			fmt.Fprintln(w, "---") // or the fields of two answers would merge
+			fmt.Fprintln(w, "---") // otherwise consecutive documents would merge
 		}
 		a.Line.answered = true
 	}
@@ -223,8 +222,8 @@ func (a *App) printTo(w io.Writer, v render.View) error {
 	return err
 }
 
-// Progress returns a bar for long work: on a terminal, stderr shows how many of total steps are done. A
-// total of 0 is unknown. The caller stops it before it prints anything.
+// Progress starts a progress bar, which is shown on stderr if that is a terminal. total is the number of
+// steps, or 0 if unknown. The caller must stop the bar before printing anything.
 func (a *App) Progress(what string, total int) *progress.Bar {
 	if a.Quiet {
 		return progress.Start(nil, what, total)
@@ -247,5 +246,5 @@ func (e *newlineTracker) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Dirs returns the folders of the user's files.
+// Dirs returns zooctl's per-user directories.
 func (a *App) Dirs() config.Dirs { return config.Find(a.Shell.Getenv) }

@@ -13,14 +13,14 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// atPrompt reports whether a user has typed the line, in a shell or in browse.
+// atPrompt reports whether the command was entered interactively, in a shell or in browse.
 func (a *App) atPrompt() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 
-// lineArguments rewrites the arguments of one line by their kinds.
+// argumentResolver rewrites a command's arguments according to their declared kinds.
 type lineArguments struct {
 	argument.Reader
 
-	ensembles []Ensemble // of its znodes; the zero value is that of the line
+	ensembles []Ensemble // one per znode argument; the zero value means the command's default ensemble
 }
 
 // resolveArguments rewrites the paths among the arguments and flags of cmd, before cmd reads them.
@@ -57,7 +57,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	return l.chooseEnsemble(cmd, a.Line.Ensemble)
 }
 
-// refuseDash refuses "-" as a file or folder to write. Who types it expects output, and would get none.
+// rejectDash rejects "-" as an output file or directory. The user would expect output on stdout and get none.
 func refuseDash(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
 	const reason = `this cannot be written to stdout; ./- is the file or folder with the name "-"`
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
@@ -101,7 +101,8 @@ func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {
 	return arg, nil
 }
 
-// chooseEnsemble turns the CONTEXT: before the znodes of a line into --context.
+// chooseEnsemble converts the CONTEXT: prefix of the znode arguments into --context. All paths must refer to
+// the same ensemble.
 func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
 	i := slices.IndexFunc(l.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
 	if i < 0 {
@@ -119,10 +120,10 @@ func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) erro
 	return cmd.Flags().Set("context", on.Context)
 }
 
-// LocalPath replaces "~" at the start of a file's name by the home folder.
+// LocalPath expands a leading "~" in a file name to the home directory.
 func (a *App) LocalPath(name string) string { return userdir.Expand(a.Shell.Getenv, name) }
 
-// DiskSide splits disk:DIR[:/PATH]. It reports false for any other argument.
+// DiskSide splits a location of the form disk:DIR[:/PATH]. It reports false for any other argument.
 func (a *App) DiskSide(arg string) (dir, path string, ok bool) {
 	return argument.Reader{Getenv: a.Shell.Getenv}.Disk(arg)
 }

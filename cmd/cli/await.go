@@ -15,31 +15,32 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// WaitFlag is the flag -w.
+// WaitFlag is the value of the -w/--wait flag.
 type WaitFlag struct{ Time Duration }
 
 func (w *WaitFlag) Flag(cmd *cobra.Command) {
 	spec.WaitVar(cmd, (*time.Duration)(&w.Time))
 }
 
-// pointToWait tells a user of flock, whose --timeout limits the wait, that it has another meaning here.
+// suggestWaitFlag prints a notice if --timeout was probably meant to limit the wait, as it does in flock(1).
 func pointToWait(a *App, cmd *cobra.Command) {
 	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") {
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", time.Duration(a.timeout)))
 	}
 }
 
-// minWait is the minimum time that remains of a long wait after connecting.
+// minWait is the least time left for waiting after a slow connection, unless the user asked for less.
 const minWait = time.Second
 
-// WaitLeft returns the rest of a wait after connecting; 0 stays 0. After a slow connection, time for one
-// attempt remains.
+// WaitLeft returns wait minus the time since the command started, but leaves enough for one attempt after a
+// slow connection. It returns 0 if wait is 0.
 func (a *App) WaitLeft(wait time.Duration) time.Duration {
 	return max(wait-time.Since(a.Line.began), min(wait, minWait))
 }
 
-// Await runs f on the sessions of [App.Keep] for as long as -w says. f waits at path until its context ends, or
-// tries once and fails with recipes.ErrBusy. timeoutText is the message of a timeout.
+// Await runs f on sessions from [App.Keep] until the -w limit expires. f should wait on path until its
+// context is done. If try is set (-w 0), f should instead make one attempt and return recipes.ErrBusy rather
+// than wait. timeoutText is the error message for a timeout.
 func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f func(ctx context.Context, conn *ops.Conn, try bool) error) error {
 	reason := errtext.New(recipes.ErrWaitTimeout, "%s", timeoutText)
 	try := w.Time == 0 && cmd.Flags().Changed("wait")
@@ -59,16 +60,17 @@ func (a *App) Await(cmd *cobra.Command, w WaitFlag, path, timeoutText string, f 
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }
 
-// TimeoutCause returns the timeout as the error if err is one and ctx has ended.
+// TimeoutCause replaces a non-nil err with the cause of ctx if ctx is done. It preserves
+// ops.ErrOutcomeUnknown.
 func TimeoutCause(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) { // a timeout says that nothing was done
+	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) { // a timeout would wrongly imply that nothing was written
 		return err
 	}
 	return context.Cause(ctx)
 }
 
-// StartGuard starts a guard process that closes the session if zooctl is killed, so that waiters go
-// on at once and not after the session timeout.
+// StartGuard starts a watchdog process that closes the session if zooctl is killed, so that waiters proceed
+// immediately instead of after the session timeout.
 func (a *App) StartGuard(conn *ops.Conn) {
 	if a.Line.Running.options.NoGuard {
 		return

@@ -1,6 +1,6 @@
 package cli
 
-// The groups of commands, in the order of help.
+// IDs of the command groups in help.
 const (
 	GroupZnode   = "znode"
 	GroupRecipe  = "recipe"

@@ -26,13 +26,13 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// ManyPaths stands for any number of arguments that are paths.
+// ManyPaths makes [App.CompletePaths] complete any number of arguments.
 const ManyPaths = 1 << 20
 
 // completionTimeout is the longest time that a Tab waits for an ensemble.
 const completionTimeout = 2 * time.Second
 
-// completionLimit is the number of suggestions for one Tab.
+// completionLimit is the maximum number of znodes suggested at once.
 const completionLimit = 500
 
 // CompletePaths offers the children of the znode typed so far, for the first n
@@ -95,16 +95,18 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 			path = argument.Relative(name, false)
 		}
 		if strings.HasSuffix(name, " ") {
-			path += "\tends with a space" // the library would cut it off if nothing followed
+			path += "\tends with a space" // cobra would trim the space without a description after it
 		}
 		paths = append(paths, path)
 	}
 	return paths, directive
 }
 
-// withSlashes lets Tab go on below the parents among names, if a script of 'zooctl completion' asks. A command that
-// writes refuses a final slash, so there the only match gets it at the second Tab. At the first it has both forms,
-// of which a shell inserts the common part, without a blank.
+// withSlashes appends "/" to the names that have children, so that Tab can descend into them. It does so only
+// when a 'zooctl completion' script sets ZOOCTL_COMPLETE_PARENTS.
+//
+// Write commands reject a trailing slash, so for them only a unique match gets one, on the second Tab. The
+// first Tab offers both forms, which makes the shell insert the name without a trailing space.
 func (a *App) withSlashes(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, dir, stem string, names []string) []string {
 	declared := spec.Of(cmd)
 	reads := declared.Access == spec.AccessRead && declared.Traits&(spec.Program|spec.ChangesFiles) == 0
@@ -115,7 +117,7 @@ func (a *App) withSlashes(ctx context.Context, cmd *cobra.Command, conn *ops.Con
 	for i, name := range names {
 		paths[i] = ops.Join(dir, name)
 	}
-	found, _ := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // without them the names still do
+	found, _ := conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, offer the plain names
 	for i, f := range found {
 		switch {
 		case f.Stat.NumChildren == 0:
@@ -128,8 +130,8 @@ func (a *App) withSlashes(ctx context.Context, cmd *cobra.Command, conn *ops.Con
 	return names
 }
 
-// WithPrefix returns the part of a sorted list that begins with a text. A list of 100,000 names
-// is not read through for each key.
+// WithPrefix returns the elements of sorted that start with text. It uses binary search, because it may run
+// on 100,000 names for each key press.
 func WithPrefix(sorted []string, text string) []string {
 	first, _ := slices.BinarySearch(sorted, text)
 	rest := sorted[first:]
@@ -186,7 +188,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 			list = append(list, shell.Suggestion{Text: word})
 		}
 	}
-	if len(list) > 0 || err != nil { // cobra would print the error to the stderr of the process, into the line
+	if len(list) > 0 || err != nil { // cobra would print err to os.Stderr, garbling the line being edited
 		return list, false
 	}
 	a.Run(ctx, append([]string{cobra.ShellCompRequestCmd}, words...))
@@ -214,18 +216,18 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	return list, directive&cobra.ShellCompDirectiveNoFileComp == 0
 }
 
-// parseBegun returns the command of a line that is being typed, and fails if that refuses one of the flags. If
-// the last word is a flag with the beginning of its value, valueOf is "--NAME=".
+// parsePartial returns the command of a partially typed line, and an error if the command rejects one of its
+// flags. If the last word has the form --NAME=VALUE, valueOf is "--NAME=".
 func (a App) parseBegun(done []string, begun string) (cmd *cobra.Command, valueOf string, err error) {
 	if !strings.HasPrefix(begun, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
-		return new(cobra.Command), "", nil // most keys need no second tree
+		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
 	a.Line.Words = done
 	root := a.Shell.newRoot(&a)
 	read := a.readLine(root, done)
 	cmd, rest, _ := root.Find(read.ForCompletion()) // the root takes any arguments
 	if flag, _, ok := strings.Cut(begun, "="); ok {
-		rest = append(rest, flag) // its value is not whole yet
+		rest = append(rest, flag) // omit the incomplete value
 	}
 	if t := read.BegunValue(begun); t.HasValue {
 		valueOf = t.Name + "="

@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// completeByKind makes cmd and the commands below it complete their arguments as they are declared.
+// completeByKind installs argument completion on cmd and its subcommands, based on the declared argument
+// kinds.
 func (a *App) completeByKind(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		a.completeByKind(sub)
@@ -58,8 +59,9 @@ func (a *App) wordsToComplete(root *cobra.Command, begun string) []string {
 	if complete == nil {
 		return append(read.ForCompletion(), begun)
 	}
-	// The value completes like the argument of a command of its own, which has no subcommands and no fixed
-	// arguments. Cobra would keep a function for each flag of each line, for as long as the program runs.
+	// Complete the flag value as the argument of a temporary hidden command. Registering a flag completion
+	// function would leak: cobra keeps those for the life of the process, and every invocation creates new
+	// flags.
 	values := &cobra.Command{Use: "__value", Hidden: true}
 	values.Flags().AddFlagSet(read.Command.LocalFlags())
 	values.ValidArgsFunction = func(values *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -70,7 +72,7 @@ func (a *App) wordsToComplete(root *cobra.Command, begun string) []string {
 	return slices.Concat([]string{values.Use}, token.Join(given), []string{"--", ""})
 }
 
-// valueCompletion returns the completion of a flag of cmd, or nil if it is that of local files.
+// valueCompletion returns the completion function for a flag's value, or nil to complete local files.
 func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.CompletionFunc {
 	choices := spec.ChoicesOf(flag)
 	switch global := cmd.Root().PersistentFlags(); {
@@ -116,8 +118,8 @@ func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]str
 	return nil, cobra.ShellCompDirectiveDefault
 }
 
-// completeSide offers what [argument.Reader.Location] takes the word for. It asks the ensemble of a context, but
-// no server that is only half typed.
+// completeLocation completes word as [argument.Reader.Location] would interpret it. It queries the ensemble
+// of a named context, but never connects to a server address, which may be incomplete.
 func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	if prefix, path, found := argument.CutEnsemble(word); found {
 		name, ok := strings.CutSuffix(prefix, ":")

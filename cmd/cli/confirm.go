@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// Confirm asks on the terminal whether to continue. Anything but a yes, also the
-// end of the input or of ctx, is a no.
+// Confirm asks on the terminal whether to continue. It returns nil only if the user answers yes; EOF and
+// cancellation of ctx count as no.
 func (a *App) Confirm(ctx context.Context, what string) error {
 	fmt.Fprintf(a.Err, "%s Go on? [y/N] ", render.Escape(what))
 	answer, _ := input.Line(ctx, a.In)

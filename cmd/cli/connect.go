@@ -20,9 +20,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Conn returns the session of [App.Do], for work that has its own limit of time. It opens it at the first call:
-// help, completion and the generated documents need no server. The lines of a shell share a session for each
-// ensemble; one that has ended is not used again.
+// Conn returns the session that [App.Do] uses, for work that manages its own timeout. The session is opened
+// on first use, so help, completion and documentation generators work without a server. Commands in a shell
+// share one session per ensemble, which is replaced if it is lost.
 func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -55,8 +55,8 @@ func (s *ShellState) conn(key string) *ops.Conn {
 	return s.conns[key]
 }
 
-// keep makes conn the one for key and returns it, unless another goroutine has stored one first. A nil
-// conn removes the stored one.
+// storeConn caches conn under key and returns it. If another goroutine stored a connection first, storeConn
+// closes conn and returns the earlier one. A nil conn removes the entry.
 func (s *ShellState) keep(key string, conn *ops.Conn) *ops.Conn {
 	s.mu.Lock()
 	first := s.conns[key]
@@ -88,8 +88,9 @@ func (a *App) dial(ctx context.Context, usual time.Duration, adjust func(*ops.Co
 	return ops.Dial(ctx, c)
 }
 
-// DialConfig returns the settings of the line, for what reaches the servers without a session. usual is the
-// session timeout if no flag, variable or context sets one; 0 stands for the default of ops.
+// DialConfig returns the invocation's connection settings, for code that contacts the servers without the
+// shared session. usual is the session timeout to use if no flag, environment variable or context sets one; 0
+// selects the ops default.
 func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -117,12 +118,14 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	return c, nil
 }
 
-// shortWait is the longest wait for servers without a notice: the final error gives the same reason.
+// maxSilentWait is the longest wait for servers that prints no notice. The final error reports the same cause
+// soon enough.
 const shortWait = 10 * time.Second
 
-// startTimeout returns how long the line waits for servers that refuse connections because they are
-// starting: as long as --connect-timeout says, or else -w. Without either, a service waits without end, and
-// a command that waits for other clients as long as a holder survives an outage. Other commands do not wait.
+// startTimeout returns how long to retry servers that refuse connections, as they do while starting. An
+// explicit --connect-timeout takes precedence, then -w. Otherwise a service retries forever, and a command
+// that waits for other clients retries for the longest outage that a lock holder can survive. Other commands
+// do not retry.
 func (a *App) startTimeout(t *Target) time.Duration {
 	if t.WaitsForStart {
 		return t.ConnectTimeout
@@ -141,13 +144,14 @@ func (a *App) startTimeout(t *Target) time.Duration {
 	return 0
 }
 
-// Do runs one piece of work on the session of the line, within --timeout. For work that outlasts sessions there
-// is [App.Keep].
+// Do runs f on the invocation's session, limited by --timeout. Use [App.Keep] for work that must survive
+// session expiry.
 func (a *App) Do(cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn) error) error {
 	return doWithin(a, cmd, time.Duration(a.timeout), f)
 }
 
-// DoApart is [App.Do] on a session that ends with f, and has the settings of the line as adjust leaves them.
+// DoApart is like [App.Do] but opens a separate session and closes it when f returns. If adjust is not nil,
+// it may modify the connection settings first.
 func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx context.Context, conn *ops.Conn) error) error {
 	ctx, cancel := a.WithTimeout(ctx)
 	defer cancel()
@@ -155,7 +159,7 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // otherwise it expires
+	defer func() { _ = conn.Close() }() // if Close fails, the session expires
 	return f(ctx, conn)
 }
 
@@ -188,8 +192,8 @@ func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelF
 	return await.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
 }
 
-// orTimeout returns a timeout error if --timeout has ended ctx. An unknown outcome of a write
-// takes precedence.
+// orTimeout replaces err with a timeout error if ctx was cancelled by --timeout. ops.ErrOutcomeUnknown takes
+// precedence.
 func orTimeout(ctx context.Context, cmd *cobra.Command, err error) error {
 	if err == nil || !errors.Is(context.Cause(ctx), failure.ErrTimedOut) || errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err

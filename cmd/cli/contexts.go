@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ContextOfFlags returns the context that the flags of the line describe. Names of files become
-// absolute, since a context is used from other directories, too.
+// ContextOfFlags builds a stored context from cmd's flags. File names are made absolute, since the context
+// may be used from other directories.
 func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	flags := cmd.Flags()
 	if !flags.Changed("servers") {

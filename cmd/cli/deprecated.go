@@ -20,14 +20,14 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// This file has the names that were released, and that zooctl itself no longer uses.
+// This file contains released names that zooctl itself no longer uses.
 
 // RoleHold is the role of the background process that holds a lock or an ephemeral znode.
 //
 // Deprecated: only zooctl starts that process.
 const RoleHold = subprocess.HolderRole
 
-// InterruptSelf ends this program by SIGINT. With the target 0, its process group gets the signal, too.
+// InterruptSelf terminates this process with SIGINT. If target is 0, the whole process group is signalled.
 //
 // Deprecated: use [ShellState.DieIfInterrupted].
 func InterruptSelf(target int) { subprocess.Death{Signal: syscall.SIGINT, Group: target == 0}.Die() }
@@ -37,21 +37,22 @@ func InterruptSelf(target int) { subprocess.Death{Signal: syscall.SIGINT, Group:
 // Deprecated: use [Signals].
 func (a *App) Mute() (restore func()) { return Signals(a).Suspend() }
 
-// OutlastReloads keeps SIGHUP from ending the line until restore is called.
+// OutlastReloads keeps SIGHUP from cancelling the command until restore is called.
 //
 // Deprecated: use [Signals].
 func (a *App) OutlastReloads() (restore func()) { return Signals(a).OutlastReloads() }
 
-// TwoStepSignals ends begin at the first signal, and ctx at a later one.
+// TwoStepSignals returns two contexts: the first signal cancels begin, and a later signal cancels ctx.
 //
 // Deprecated: use [Signals].
 func (a *App) TwoStepSignals(parent context.Context) (ctx, begin context.Context, stop func()) {
 	return Signals(a).TwoSteps(parent, a.Notice)
 }
 
-// Reads returns the annotations of a command that writes no znode, unless codes has 74.
+// Reads returns the annotations of a read-only command. Including exit code 74 (outcome unknown) in codes
+// indicates that it may write after all.
 //
-// Deprecated: zooctl's commands have a declaration that is not exported.
+// Deprecated: zooctl declares its commands through an internal package.
 func Reads(codes ...int) map[string]string {
 	return spec.WithoutArgs(spec.Reads(spec.Exits(codes...)))
 }
@@ -120,7 +121,7 @@ func NeverProtected(annotations map[string]string) map[string]string {
 	return withTrait(annotations, spec.NeverProtected)
 }
 
-// Evaluated marks a command that prints an answer that scripts evaluate.
+// Evaluated marks a command whose output is meant for the shell's eval.
 //
 // Deprecated: see [Reads].
 func Evaluated(annotations map[string]string) map[string]string {
@@ -150,7 +151,8 @@ func Misused(cmd *cobra.Command, format string, args ...any) error {
 	return UsageErrorf(cmd, format, args...)
 }
 
-// GuardEnvironment returns the variables that make the guards of the line hold in a child that works on t.
+// GuardEnvironment returns the environment variables that pass the invocation's safeguards on to a child
+// process that uses t.
 //
 // Deprecated: [App.ChildCommand] sets them.
 func (a *App) GuardEnvironment(t *Target) []string { return resolverOf(a).GuardEnvironment(t) }
@@ -167,7 +169,7 @@ func KerberosLogin(auth []string, k config.Kerberos) *ops.Kerberos {
 	return target.KerberosLogin(auth, k)
 }
 
-// ConfigureAsJava changes cfg by the settings of a Java client.
+// ConfigureAsJava applies a Java client's settings to cfg.
 //
 // Deprecated: 'zooctl context add --from' reads them into a context.
 func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
@@ -186,7 +188,7 @@ func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 // Deprecated: it serves the history of zooctl's shell.
 func HoldsSecret(line string) bool { return target.HoldsSecret(line) }
 
-// IsProtected reports whether the line has to ask before it writes.
+// IsProtected reports whether the command must ask for confirmation before writing.
 //
 // Deprecated: [App.OpenGate] asks.
 func (a *App) IsProtected() bool {
@@ -214,12 +216,14 @@ func NumbersLast(root *cobra.Command, words []string) []string {
 // Deprecated: use [App.Keep].
 func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
 
-// WatchSession lets the line end without a server although it has a session of its own.
+// WatchSession registers a separately opened session, so that the command can exit while no server is
+// reachable.
 //
 // Deprecated: [App.Keep] does that.
 func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
 
-// NameChosenEnsemble says in a script which ensemble a recipe works on, if only 'context use' has chosen it.
+// NameChosenEnsemble prints which ensemble a recipe in a script uses, if it was selected only by 'context
+// use'.
 //
 // Deprecated: [App.Keep] does that.
 func NameChosenEnsemble(a *App) { a.nameChosenEnsemble() }
@@ -236,7 +240,7 @@ func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) err
 	return a.Keep(ctx, false).RunFor(ctx, 0, nil, func(_ context.Context, conn *ops.Conn) error { return f(conn) })
 }
 
-// WithSessionFor is WithSession with a time to wait, which ends the context of f with the reason timeout.
+// WithSessionFor is like WithSession, but cancels f's context with the cause timeout after wait.
 //
 // Deprecated: use [App.Keep].
 func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout error, f func(waiting context.Context, conn *ops.Conn) error) error {
@@ -256,11 +260,11 @@ func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) 
 func (a *App) Redialer(ctx context.Context) (watch.Dial, error) {
 	c, err := a.DialConfig(ctx, 0)
 	s := a.newSessions()
-	s.Config = func(context.Context) (ops.Config, error) { return c, nil } // a pipe gives its secret once
+	s.Config = func(context.Context) (ops.Config, error) { return c, nil } // a secret can be read from a pipe only once
 	return s.OpenForWatch, err
 }
 
-// DialAfter opens the next session of a line that has finished all work on its last one, and ends that one.
+// DialAfter opens a new session and closes the one from the previous call, which must no longer be in use.
 //
 // Deprecated: [App.Keep] does that.
 func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
@@ -269,7 +273,7 @@ func (a *App) DialAfter(ctx context.Context, c ops.Config) (*ops.Conn, error) {
 		return nil, err
 	}
 	if last := a.Line.lastSession; last != nil {
-		_ = conn.EndPrevious(ctx, last) // otherwise it expires
+		_ = conn.EndPrevious(ctx, last) // on failure, the old session expires
 	}
 	a.Line.lastSession = conn
 	return conn, nil

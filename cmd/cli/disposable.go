@@ -6,8 +6,9 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// Disposable returns ctx for the only work of a command on its session, if that work needs no ephemeral znode and no
-// watch: should the session end, the work continues on a new one. The lines of a shell keep their session.
+// Disposable returns a context that permits a one-shot session: the session may be closed early, and later
+// requests open a new one. Use it only for a command's sole piece of work, and only if that needs no
+// ephemeral znodes or watches. In a shell, where commands share a session, it returns ctx unchanged.
 func Disposable(ctx context.Context, a *App) context.Context {
 	if a.Shell.InShell || a.Shell.Interactive {
 		return ctx

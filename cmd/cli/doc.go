@@ -1,6 +1,11 @@
-// Package cli is what all commands share: the App that a line runs with, global flags, the choice of
-// the ensemble, sessions, completion, commands that run others, failures and their exit codes.
+// Package cli is the framework shared by all zooctl commands. It handles global flags, ensemble selection,
+// sessions, completion, child processes and error reporting.
 //
-// One table, in exit_codes.go, maps every failure to an exit code. Settings last for one command line; state
-// that the lines of a shell share is in ShellState only.
+// [App.Run] executes one command line. A command gets a session from [App.Do] or [App.Keep] and prints its
+// result with [App.Print]. [App.Report] prints errors and maps them to exit codes using the table in package
+// outcome.
+//
+// An [App] lasts for one invocation. State shared by the commands of a shell lives in [ShellState].
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package cli

@@ -18,7 +18,7 @@ func (d *Duration) Set(s string) error {
 	return err
 }
 
-// String writes d, and nothing for a duration that is not set.
+// String formats d, or returns "" if d is zero.
 func (d *Duration) String() string {
 	if *d == 0 {
 		return ""
@@ -26,5 +26,5 @@ func (d *Duration) String() string {
 	return time.Duration(*d).String()
 }
 
-// Type names the value in help.
+// Type returns the value's type name for help.
 func (d *Duration) Type() string { return "duration" }

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// answerState is what a line has printed so far.
+// resultState records whether the command has printed a result and whether it was empty.
 type answerState int
 
 const (
@@ -18,11 +18,11 @@ const (
 	visibleAnswer
 )
 
-// AnswerIsEmpty is for a command that prints no view when it has found nothing. A terminal then shows the
-// meaning that the command declares.
+// AnswerIsEmpty records that the command found nothing and will not call [App.Print]. On a terminal, the
+// command's declared empty-result message is then shown.
 func AnswerIsEmpty(a *App) { a.Line.answer = max(a.Line.answer, emptyAnswer) }
 
-// recordAnswer remembers that the line has printed a view.
+// recordResult records that v was printed. visible reports whether it produced any output.
 func (a *App) recordAnswer(v render.View, visible bool) {
 	switch {
 	case visible:
@@ -33,8 +33,8 @@ func (a *App) recordAnswer(v render.View, visible bool) {
 	}
 }
 
-// explainEmptyAnswer tells a user at a terminal why the line has printed nothing. After a failure it is
-// silent: the list may not be empty.
+// explainEmptyResult tells a user at a terminal why the command printed nothing. It is silent after an error,
+// when the result may be incomplete rather than empty.
 func (a *App) explainEmptyAnswer(err error) {
 	status, _ := errors.AsType[Reported](err)
 	forPeople := a.Terminal && a.Output != "json" && a.Output != "yaml"

@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// stopEvaluatingShell answers a failed command with '-o env'. To evaluate nothing succeeds, so the script would go
-// on with the ensemble that was in use before. An interactive shell is not ended; it gets a cluster that does not
-// exist instead.
+// stopEvaluatingShell prints shell code that exits the calling script when a command with '-o env' fails. An
+// eval of empty output succeeds, so the script would otherwise continue against the previous ensemble. An
+// interactive shell does not exit; it is pointed at a nonexistent cluster instead.
 func (a *App) stopEvaluatingShell(cmd *cobra.Command, status int) {
 	if status == 0 || !a.wants(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return

@@ -7,20 +7,20 @@ import (
 )
 
 type (
-	// Failure is what a command reports when no package below has named the operation and its path.
+	// Failure adds the operation and path to an error that does not already carry them.
 	Failure = failure.Failure
-	// UsageError is a line that cannot be understood: exit code 64.
+	// UsageError reports an invalid command line (exit code 64).
 	UsageError = failure.UsageError
-	// Reported is the exit status of a line that has reported its failure itself.
+	// Reported is the exit code of a command that has already printed its error.
 	Reported = failure.Reported
 )
 
 var (
 	// ErrNotWritten means that a file could not be created or written, on a full disk for example.
 	ErrNotWritten = failure.ErrNotWritten
-	// ErrInput is input, on stdin or in a file, that a command cannot use.
+	// ErrInput means that the input from stdin or a file is invalid.
 	ErrInput = failure.ErrInput
-	// ErrExpired is the end of a session that held ephemeral znodes.
+	// ErrExpired means that a session that held ephemeral znodes has expired.
 	ErrExpired = failure.ErrExpired
 	// ErrNoJob means that no job has the given number.
 	ErrNoJob = failure.ErrNoJob
@@ -29,23 +29,23 @@ var (
 // Label returns the beginning of a message: the operation and its path.
 func Label(op, path string) string { return failure.Label(op, path) }
 
-// FileError returns err as a failure to read the file that a flag names.
+// FileError wraps an error from reading the file given by a flag.
 func FileError(flag, name string, err error) error { return failure.FileError(flag, name, err) }
 
-// InputFileError returns err as a failure to read the file that an argument names.
+// InputFileError wraps an error from reading the file given as an argument.
 func InputFileError(name string, err error) error { return failure.InputFileError(name, err) }
 
-// WriteError returns err as a failure to write the file that a flag names.
+// WriteError wraps an error from writing the file given by a flag.
 func WriteError(flag, name string, err error) error { return failure.WriteError(flag, name, err) }
 
-// Unreadable returns err as a failure to read a file that the message names already.
+// Unreadable wraps a file read error without the file name, for messages that already include it.
 func Unreadable(err error) error { return failure.Unreadable(err) }
 
 // Exit returns the error of a command that has reported its failure itself.
 func Exit(code int) error { return failure.Exit(code) }
 
-// Worst returns the exit code of a command that has ended with all of codes, one for each part of its work.
+// Worst combines the exit codes of a command's steps into the most severe one.
 func Worst(codes []int) int { return outcome.Worst(codes) }
 
-// SignalBase plus the number of a signal is the exit code of a command that the signal has ended.
+// SignalBase plus a signal number is the exit code of a command terminated by that signal.
 const SignalBase = exit.Signal

@@ -17,7 +17,7 @@ import (
 
 const runUnderLock hints.Hint = "run it with `zooctl lock run PATH -- COMMAND`, or under a semaphore, an election or a worker"
 
-// EnclosingLocks returns the znodes of all locks that this process runs under, the outermost first.
+// EnclosingLocks returns the znodes of the locks inherited from parent processes, outermost first.
 func (a *App) EnclosingLocks() (nodes []string) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable)) {
 		nodes = append(nodes, l.Node)
@@ -30,11 +30,11 @@ func (a *App) EnclosingLocks() (nodes []string) {
 	return nodes
 }
 
-// OnLock returns an App for the ensemble of an enclosing lock. That is a itself if the ensemble is unknown.
+// OnLock returns an App for the ensemble of an inherited lock, or the receiver if that ensemble is unknown.
 func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
 	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.Variable))) {
 		if l.Node == node && l.Servers != "" {
-			own, _ := a.Target(ctx) // the line itself may need none
+			own, _ := a.Target(ctx) // the command itself may not need an ensemble
 			t, err := resolverOf(a).LockTarget(ctx, l.Ensemble, own)
 			on := onEnsemble(a, a.Line.Ensemble)
 			on.Line.Target = t
@@ -44,7 +44,7 @@ func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
 	return a, nil
 }
 
-// fence makes every write of cmd depend on the locks that it runs under, if --fenced is set.
+// fence makes every write of cmd conditional on the inherited locks still being held, if --fenced is set.
 func (a *App) fence(cmd *cobra.Command) error {
 	if !a.fenced {
 		return nil

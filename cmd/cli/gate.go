@@ -29,13 +29,14 @@ func (a *App) Journal() journal.Journal {
 	return journal.New(filepath.Join(dir, "undo"))
 }
 
-// OpenGate returns the gate for a command that is going to write. It refuses at once what the guards forbid. With
-// --fenced, what cmd writes then depends on the lock. A dry run passes no guard.
+// OpenGate returns the mutation pipeline for a command that is about to write. It fails immediately if a
+// safeguard forbids writing. With --fenced, cmd's writes become conditional on the inherited locks. A dry run
+// skips these checks.
 func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	if dryrun.From(cmd.Context()) != nil {
 		return a.Gate(cmd)
 	}
-	if a.readOnly { // on any ensemble, so there is no need to find it
+	if a.readOnly { // applies to every ensemble, so there is no need to resolve one
 		return nil, &Failure{Op: CommandName(cmd), Err: mutation.ErrReadOnly}
 	}
 	g, err := a.Gate(cmd)
@@ -48,13 +49,14 @@ func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 	return g, cmp.Or(g.Check(), a.fence(cmd))
 }
 
-// Gate returns the gate to the ensemble of the line. It checks nothing yet, so it also serves dry runs.
+// Gate returns the mutation pipeline for the invocation's ensemble. The pipeline applies safeguards, asks for
+// confirmation and writes the undo journal. Gate itself checks nothing, so it also suits dry runs.
 func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return nil, err
 	}
-	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // the journal outlives the ports of a proxy
+	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // a proxy's ports are temporary, so journal the real servers
 	g := &mutation.Gate{
 		Command:   CommandName(cmd),
 		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
@@ -78,10 +80,10 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	return g, nil
 }
 
-// LineGate is [App.Gate] for the command of the line.
+// LineGate is [App.Gate] for the running command.
 func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
 
-// sharingTimeout returns an [App.Do] for several steps that have one --timeout together.
+// sharingTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
 func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
 	var spent time.Duration
 	return func(work mutation.Work) error {
@@ -95,9 +97,9 @@ func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
 	}
 }
 
-// CheckWritable takes a command that does its own writing through the gate: it refuses where --read-only or the
-// context says so, asks on a protected context, and leaves a mark for undo. A command that writes only with
-// some flag calls it for that flag.
+// CheckWritable applies the safeguards to a command that writes outside the mutation pipeline. It fails under
+// --read-only or a read-only context, asks for confirmation on a protected context, and leaves a mark in the
+// undo journal. A command that writes only with a certain flag calls it when that flag is set.
 func (a *App) CheckWritable(cmd *cobra.Command) error {
 	g, err := a.OpenGate(cmd)
 	if err != nil {
@@ -113,12 +115,13 @@ func (a *App) CheckWritable(cmd *cobra.Command) error {
 	return err
 }
 
-// SaveForeignValue keeps a value for undo that a recipe is about to delete or replace. See [mutation.Mark.SaveForeignValue].
+// SaveForeignValue journals a value that a recipe did not write but is about to delete or replace. See
+// [mutation.Mark.SaveForeignValue].
 func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
 	return a.Line.unsaved.SaveForeignValue(ctx, conn, path, next, isOwn)
 }
 
-// finishUnsaved removes the mark of a command that has written nothing.
+// finishUnsaved removes the command's journal mark if err shows that nothing was written.
 func (a *App) finishUnsaved(err error) {
 	if _, misused := errors.AsType[*UsageError](err); misused {
 		err = ops.ErrBadArguments
@@ -128,8 +131,8 @@ func (a *App) finishUnsaved(err error) {
 	}
 }
 
-// WriteUnsaved takes one write of a command with many through the gate. It asks no question, because stdin
-// holds the next commands.
+// WriteUnsaved runs one write of a command stream under the safeguards, without saving the old state for
+// undo. It never prompts, because stdin carries the following commands.
 func (a *App) WriteUnsaved(write func() error) error {
 	g, err := a.LineGate()
 	if err != nil {
@@ -145,8 +148,8 @@ func (a *App) WriteUnsaved(write func() error) error {
 	return err
 }
 
-// OnEnsemble returns the App for servers that an earlier command has used. It prefers that command's context,
-// which has the identities and guards, as long as it names the same servers.
+// OnEnsemble returns an App for the servers that an earlier command used. It prefers that command's context,
+// which has the credentials and safeguards, provided the context still points to the same servers.
 func (a *App) OnEnsemble(ctx context.Context, servers, contextName string) *App {
 	candidates := []*App{a}
 	if contextName != "" {

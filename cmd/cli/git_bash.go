@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// checkGitBash refuses a path, value or flag that Git Bash has rewritten, which it does only for programs of Windows.
+// checkGitBash rejects a path, value or flag mangled by Git Bash's path conversion, which affects only native
+// Windows programs.
 func (a *App) checkGitBash(cmd *cobra.Command) (err error) {
 	if runtime.GOOS != "windows" || a.Shell.InShell {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// GlobalFlags binds the flags that every command takes. Only z, o and y are letters of global flags,
-// so that commands can use the letters of zkCli.sh.
+// GlobalFlags registers the flags that every command accepts. The only global shorthands are -z, -o and -y,
+// which leaves zkCli.sh's letters free for commands.
 func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.StringVarP(&a.Line.Ensemble.Servers, "servers", "z", "", "`SERVERS`: connect to HOST:PORT,…[/chroot]")
 	flags.StringVar(&a.Line.Ensemble.Cluster, "cluster", "", "use the local cluster `NAME`")
@@ -35,10 +35,10 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&a.trace, "trace", a.trace, "print each request on stderr")
 }
 
-// completeSettings completes the settings of the line after its flags were parsed. Flags that are not given are
-// taken from the environment: --connect-timeout from ZOOCTL_CONNECT_TIMEOUT. Only the line that starts
-// the program reads the environment; the lines of a shell start with its settings. --yes has no
-// variable, and [App.Target] reads those that name an ensemble.
+// resolveSettings fills in and validates the settings after flag parsing. Unset flags default to environment
+// variables, such as ZOOCTL_CONNECT_TIMEOUT for --connect-timeout. Only the top-level invocation reads them;
+// commands in a shell inherit its settings. --yes has no variable, and [App.Target] reads the variables that
+// select an ensemble.
 func (a *App) completeSettings(cmd *cobra.Command) error {
 	err := a.fromEnvironment(cmd)
 	if err != nil {
@@ -98,7 +98,6 @@ func (a *App) fromEnvironment(cmd *cobra.Command) error {
 	return errs
 }
 
-// tlsFlags are the flags about TLS.
 type tlsFlags struct {
 	config.TLS
 	on bool
@@ -116,7 +115,6 @@ func (f *tlsFlags) flags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Name, "tls-name", f.Name, "`NAME`: the name to expect in server certificates instead of the host's; '*' accepts any")
 }
 
-// kerberosFlags are the flags about Kerberos.
 type kerberosFlags struct {
 	config.Kerberos
 	canonicalize bool
@@ -131,7 +129,7 @@ func (f *kerberosFlags) flags(flags *pflag.FlagSet) {
 	spec.FileVar(flags, &f.Cache, "kerberos-cache", f.Cache, "use the ticket cache `FILE` instead of KRB5CCNAME or the user's")
 }
 
-// givenFlags returns the settings that a command line has. flags may be nil.
+// givenFlags returns the connection settings set explicitly in flags, which may be nil.
 func givenFlags(flags *pflag.FlagSet) target.Layer {
 	l := target.Layer{}
 	if flags == nil {
@@ -145,7 +143,7 @@ func givenFlags(flags *pflag.FlagSet) target.Layer {
 	return l
 }
 
-// flagValues returns the values that set a flag as it is.
+// flagValues returns the arguments that would reproduce f's current value.
 func flagValues(f *pflag.Flag) []string {
 	if many, ok := f.Value.(pflag.SliceValue); ok {
 		return many.GetSlice()

@@ -13,14 +13,17 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// Addressed returns the text of a hint in which each command has the flags with which this line has chosen its
-// ensemble and logged in. What a shell or the environment has chosen holds for the user's next line anyway.
-// For a user at the prompt, the commands lose the word zooctl. A script may pass an answer to sh.
+// Addressed adds this invocation's ensemble and authentication flags to each command suggested in hint, so
+// that the user can run it as printed. Settings from the shell or the environment are omitted because they
+// still apply.
+//
+// At the interactive prompt, the leading "zooctl" is dropped. It is kept elsewhere, since a script may pass
+// the output to sh.
 func (a *App) Addressed(hint string) string {
 	var flags []string
 	e := a.Line.Ensemble
-	if value := a.Line.read.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") { // that may have a password
-		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")} // cobra has stopped at an earlier flag
+	if value := a.Line.read.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") { // a value with "@" may contain a password
+		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")} // flag parsing failed before reaching these
 	}
 	switch {
 	case e.Servers != "":
@@ -46,7 +49,7 @@ func (a *App) Addressed(hint string) string {
 	return hint
 }
 
-// asTyped returns a message with its commands as they are typed where it is printed.
+// asTyped rewrites the commands in message for zooctl's shell when running inside it.
 func (a *App) asTyped(message string) string {
 	if a.Shell.InShell {
 		return hints.ForShell(message)
@@ -57,7 +60,8 @@ func (a *App) asTyped(message string) string {
 // advise is [App.Notice] for a message that may have a hint in it.
 func (a *App) advise(message string) { a.Notice(a.Addressed(message)) }
 
-// destinationFlags names the ensemble that cmd writes to, if its last argument has chosen one, as in cp /a prod:/a.
+// destinationFlags returns the flags that select cmd's destination ensemble if its last argument specifies
+// one, as in "cp /a prod:/a".
 func destinationFlags(cmd *cobra.Command) []string {
 	if cmd == nil || cmd.Flags().NArg() == 0 {
 		return nil
@@ -73,14 +77,14 @@ func destinationFlags(cmd *cobra.Command) []string {
 	return []string{"--servers", prefix}
 }
 
-// canFollow reports whether cmd can take the flag that a hint suggests, if any: onlyFlag, or the one that the
-// hint begins with.
+// hintApplies reports whether the flag that a hint suggests can be added to cmd. That flag is onlyFlag if
+// set, or else the hint's first word. A hint that suggests no flag always applies.
 func canFollow(cmd *cobra.Command, hint, onlyFlag string) bool {
 	if cmd == nil {
 		return true
 	}
 	if onlyFlag == "servers" && (cmd.Flags().Changed("context") || cmd.Flags().Changed("cluster")) {
-		return false // they exclude each other
+		return false // the flags are mutually exclusive
 	}
 	if onlyFlag != "" {
 		flag := cmd.Flags().Lookup(onlyFlag)

@@ -16,18 +16,20 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// HoldFor is the value of --pid. A background process of zooctl holds a lock or an ephemeral znode until that
-// process ends.
+// HoldFor is the value of --pid. A background zooctl process, the holder, keeps a lock or an ephemeral znode
+// until process PID exits.
 type HoldFor struct{ PID int }
 
-// Flag gives cmd the flag --pid.
+// Flag registers --pid on cmd.
 func (h *HoldFor) Flag(cmd *cobra.Command) {
 	cmd.Flags().IntVar(&h.PID, "pid", 0, "`PID`: hold on in the background until this process ends; $$ is the script itself")
 }
 
-// InBackground calls keep in a background process, and returns when keep calls held. The context of keep ends with
-// the process of --pid. args are the command's arguments with absolute paths. The answer of the command is
-// what keep wrote to a.Out before it called held. keep may leave the working folder: the credentials do not need it.
+// InBackground runs keep in a holder process and returns once keep calls held. keep's context is cancelled
+// when the --pid process exits. args are the command's arguments, with absolute paths.
+//
+// Anything keep writes to a.Out before calling held becomes the command's output. keep may change the working
+// directory, since the credentials no longer depend on it.
 func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep func(ctx context.Context, held func()) error) error {
 	if !runner.Supported() {
 		return runner.ErrUnsupported
@@ -59,10 +61,10 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 	})
 }
 
-// startHolder runs the command line again in the background. It returns when that process is the holder, or with
-// its exit status.
+// startHolder reruns the command line in a background process. It returns when that process holds the
+// resource, or with its exit code if it exits first.
 func startHolder(a *App, cmd *cobra.Command, args []string) error {
-	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // it asks for secrets, which has to happen on the terminal
+	if _, err := a.DialConfig(cmd.Context(), 0); err != nil { // prompt for secrets now, while a terminal is available
 		return err
 	}
 	t, err := a.Target(cmd.Context())
@@ -74,12 +76,12 @@ func startHolder(a *App, cmd *cobra.Command, args []string) error {
 	}.Start(cmd.Context())
 }
 
-// retypedLine rebuilds the command line with its flags, those of the enclosing shell, and new arguments. The user
-// has answered all questions by then.
+// holderArgs rebuilds the command line from cmd's flags, the flags inherited from the shell, and args. It
+// adds --yes because the user has already answered any prompts.
 func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		// The environment passes on the shell's ensemble, and its settings.
+		// The shell's ensemble and connection settings are passed through the environment.
 		if !f.Changed && (!a.IsSet[f.Name] || f.Value.String() == "" || slices.Contains(target.SettingFlags(), f.Name)) {
 			return
 		}

@@ -6,11 +6,11 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// Input returns the stdin of the command that runs. A read ends when the command is interrupted.
+// Input returns the running command's stdin. A blocked read returns when the command is interrupted.
 func (a *App) Input() io.Reader { return input.Reader(a.Line.cmd.Context(), a.In) }
 
-// NoInput is the stdin of a line if the shell reads its own lines from there. Reading it is an
-// error, so that no command takes it for an empty value.
+// NoInput is a command's stdin when the shell itself reads commands from stdin. Reading it fails, so that no
+// command mistakes it for an empty value.
 var NoInput io.Reader = noInput{}
 
 type noInput struct{}

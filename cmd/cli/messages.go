@@ -22,7 +22,7 @@ func (a *App) Warn(line string) {
 	fmt.Fprintln(a.Err, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.asTyped(line)))
 }
 
-// paintMessage gives a style to text for stderr, if that is a terminal with colours.
+// paintMessage applies style to text if stderr is a terminal and colour is enabled.
 func (a *App) paintMessage(style palette.Style, text string) string {
 	f, isFile := a.Err.(*os.File)
 	onTerminal := (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.inJob && a.Terminal)
@@ -32,8 +32,8 @@ func (a *App) paintMessage(style palette.Style, text string) string {
 	return style.Paint(text)
 }
 
-// HoldNotices keeps the shell's notices and the output of its background lines off the terminal until release is
-// called. A command that fills the window calls it.
+// HoldNotices defers the shell's notices and background job output until release is called. Full-screen
+// commands use it.
 func (a *App) HoldNotices() (release func()) {
 	var releases []func()
 	for _, s := range a.Shell.Shells {

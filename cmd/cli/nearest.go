@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// unknownFlag is the error of a flag that cmd lacks. name is the typed word without its dashes.
+// unknownFlag returns the usage error for an unknown flag, with a suggestion if possible. name is the flag
+// without its dashes.
 func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 	word, isValue := line.UnknownWord(), token.IsNumber(flag)
 	if isValue && word != "" && strings.Trim(word[1:], "0123456789.") == "" {
@@ -49,7 +50,7 @@ func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 
 const operatorsNeedSpaces = "put spaces around |, && and ||, after ; and before >"
 
-// nearCommand returns a hint at the commands below parent that a word is a typing mistake of, or "".
+// suggestCommand returns a "did you mean" hint if word looks like a misspelled subcommand of parent, or "".
 func nearCommand(parent *cobra.Command, word string) string {
 	for _, c := range parent.Commands() {
 		for i, name := 1, c.Name(); i < len(name); i++ {
@@ -58,15 +59,15 @@ func nearCommand(parent *cobra.Command, word string) string {
 			}
 		}
 	}
-	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // any two words of two letters have a distance of 2
+	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // all two-letter words are within edit distance 2
 	if near := parent.SuggestionsFor(word); len(near) > 0 {
 		return "did you mean '" + strings.Join(near, "' or '") + "'?"
 	}
 	return ""
 }
 
-// findNearestPath looks for the znode that was meant, if err says that one is missing. It uses only a
-// session that is open.
+// findNearestPath looks for a similar path to suggest if err reports a missing znode. It never opens a new
+// session.
 func (a *App) findNearestPath(ctx context.Context, err error) {
 	if failures, ok := errors.AsType[ops.Failures](err); ok && len(failures) > 0 {
 		err = failures[0]
@@ -76,7 +77,7 @@ func (a *App) findNearestPath(ctx context.Context, err error) {
 	}
 	path := a.Explain(err).Path
 	conn := a.Shell.conn(a.Line.Target.Key())
-	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // and not in another ensemble
+	typed := slices.Contains(a.Paths(a.Line.cmd.Flags().Args()), path) // excludes paths on another ensemble
 	if conn == nil || !typed {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// Window returns the size of the terminal that shows the answer, or zeros.
+// Window returns the terminal size of stdout, or zeros if it is not a terminal.
 func (a *App) Window() (columns, rows int) {
 	if f, ok := a.Out.(*os.File); ok && a.Terminal {
 		columns, rows, _ = term.GetSize(int(f.Fd())) // zeros after an error
@@ -20,8 +20,8 @@ func (a *App) Window() (columns, rows int) {
 	return columns, rows
 }
 
-// mayPage reports whether the command can wait while the user reads v. One that writes may have a
-// question to ask or a lock to release.
+// mayPage reports whether the command can block while the user reads v in a pager. A write command cannot,
+// because it may need to prompt or release a lock.
 func (a *App) mayPage(v render.View) bool {
 	cmd := a.Line.cmd
 	if !a.Terminal || cmd == nil || a.timeout != 0 || cmd.Flags().Changed("follow") {

@@ -13,15 +13,16 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
-// preview takes the words of a line apart as [App.Run] will.
+// tokenize parses words as [App.Run] would, without running the command.
 func (a App) preview(words []string) (token.Line, zkcompat.Rewritten) {
 	words = a.withoutProgramName(words)
 	root := a.Command(words).Root()
-	ours, _ := zkcompat.Rewrite(root, words) // the run reports a refusal
+	ours, _ := zkcompat.Rewrite(root, words) // Run reports the error
 	return token.Read(root, ours.Words), ours
 }
 
-// withoutProgramName lets a shell take a line that was copied from a script or the manual.
+// withoutProgramName strips a leading "zooctl" in a shell, so that commands can be pasted from a script or
+// the manual.
 func (a *App) withoutProgramName(words []string) []string {
 	if a.Shell.InShell && len(words) > 1 && words[0] == "zooctl" {
 		return words[1:]
@@ -29,7 +30,7 @@ func (a *App) withoutProgramName(words []string) []string {
 	return words
 }
 
-// argumentsOf yields the arguments of a line with their kinds, but not the program that it runs.
+// argumentsOf yields the positional arguments of l with their kinds, excluding a child command after "--".
 func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 	return func(yield func(string, spec.Kind) bool) {
 		declared, n := spec.Of(l.Command), 0
@@ -47,8 +48,8 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 	}
 }
 
-// IsMissingPath reports whether a word of a typed line stands in the place of a path, and is not known to name a
-// znode or a file.
+// IsMissingPath reports whether word is a path argument of the command line words and no such znode or file
+// can be found.
 func IsMissingPath(ctx context.Context, a *App, words []string, word string) bool {
 	const maxBefore = 8 // words before an inner command, as in: repeat 3 1s rm /a
 	for start := range min(len(words), maxBefore) {
@@ -65,7 +66,7 @@ func IsMissingPath(ctx context.Context, a *App, words []string, word string) boo
 	return false
 }
 
-// exists reports whether an argument names something, on the ensemble of its line.
+// exists reports whether arg is an existing file, or a znode on the ensemble that l selects.
 func (a *App) exists(ctx context.Context, l token.Line, arg string, kind spec.Kind) bool {
 	if file, marked := strings.CutPrefix(arg, "@"); !kind.IsZnode() && (marked || kind != spec.Location) {
 		if _, err := os.Lstat(a.LocalPath(file)); err == nil || kind == spec.File {

@@ -2,16 +2,16 @@ package cli
 
 import "github.com/zooctl/zooctl/ops"
 
-// PromptState is what the prompt of a shell tells about its ensemble.
+// PromptState is the information about the ensemble that a shell prompt displays.
 type PromptState struct {
-	Name         string // of the cluster or context, or the first server
+	Name         string // the cluster name, context name or first server
 	Context      string // empty unless a context names the ensemble
-	ReadOnly     bool   // commands that write are refused
-	Protected    bool   // commands that write need a yes
-	Disconnected bool   // the session has no server at the moment
+	ReadOnly     bool   // write commands are rejected
+	Protected    bool   // write commands need confirmation
+	Disconnected bool   // the session is currently disconnected
 }
 
-// PromptState asks no server: a prompt must not wait for one.
+// PromptState returns the current state without contacting a server, so the prompt never blocks on one.
 func (a *App) PromptState() PromptState {
 	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly, Disconnected: a.Shell.disconnected()}
 	chosen, err := a.ChosenEnsemble()
@@ -34,7 +34,7 @@ func (a *App) PromptState() PromptState {
 	return s
 }
 
-// disconnected reports whether a session of the shell has no server.
+// disconnected reports whether any of the shell's sessions is disconnected.
 func (s *ShellState) disconnected() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

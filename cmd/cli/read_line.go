@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
-// readLine rewrites the habits of other tools in words, and takes the result apart. If a habit is refused, the
-// command fails with the refusal when it checks its arguments.
+// parseLine translates zkCli.sh and Unix tool syntax in words and tokenizes the result. If the translation
+// finds unsupported syntax, the error is deferred to the command's argument check.
 func (a *App) readLine(root *cobra.Command, words []string) token.Line {
 	ours, err := zkcompat.Rewrite(root, words)
 	a.showOwnForm(ours)
 	read := token.Read(root, ours.Words)
 	if refusal, ok := errors.AsType[*unixcompat.Refusal](err); ok {
-		read.Tokens = token.Read(root, words).Tokens // for -o, and for the flag whose value is being typed
+		read.Tokens = token.Read(root, words).Tokens // still needed to honour -o and to complete flag values
 		read.Command.Args = func(cmd *cobra.Command, _ []string) error {
 			return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: refusal.Reason, Hint: refusal.Hint}}
 		}
@@ -27,7 +27,7 @@ func (a *App) readLine(root *cobra.Command, words []string) token.Line {
 	return read
 }
 
-// showOwnForm shows on a terminal what a command of zkCli.sh stands for, once per shell.
+// showEquivalent tells a user at a terminal the zooctl equivalent of a zkCli.sh command, once per shell.
 func (a *App) showOwnForm(r zkcompat.Rewritten) {
 	if r.Form == "" || !a.CanPrompt() || a.Shell.shownForms[r.Form] {
 		return
@@ -39,11 +39,11 @@ func (a *App) showOwnForm(r zkcompat.Rewritten) {
 	a.Notice(r.Typed + " is a command of zkCli.sh; zooctl's own is '" + r.Form + "'")
 }
 
-// wordsForCobra reads the line, and returns what cobra gets of it.
+// wordsForCobra parses the command line and returns the arguments to pass to cobra.
 func (a *App) wordsForCobra(root *cobra.Command) []string {
 	words := a.Line.Words
 	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
-		a.Line.read = a.readLine(root, words[1:last]) // the last word is being typed, and stays as it is
+		a.Line.read = a.readLine(root, words[1:last]) // the last word is incomplete, so it is not translated
 		return append(words[:1:1], a.wordsToComplete(root, words[last])...)
 	}
 	a.Line.read = a.readLine(root, words)
@@ -51,8 +51,9 @@ func (a *App) wordsForCobra(root *cobra.Command) []string {
 	return a.Line.read.ForCobra()
 }
 
-// checkRepeatedFlags finds flags that take one value and were given different ones. It refuses those that select
-// what a gated command changes. For the others the last value counts, with a warning: an alias may set a default.
+// checkRepeatedFlags detects single-valued flags that were given different values. For a [spec.Gated]
+// command, it rejects flags that determine what is changed. Otherwise the last value wins, with a warning,
+// because a shell alias may have supplied the first as a default.
 func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
 	if cmd.DisableFlagParsing || cmd != a.Line.read.Command {
 		return nil

@@ -15,9 +15,9 @@ import (
 // readerPause is the interval between checks for a closed pipe.
 const readerPause = 250 * time.Millisecond
 
-// WhileRead returns a context that ends when the reader of out has closed it. A command that
-// writes seldom would not notice otherwise: its reader, 'head -1' say, is long gone. The
-// cause is EPIPE, as for a write to a closed pipe. stop waits for the goroutine that checks.
+// WhileRead returns a context that is cancelled with cause EPIPE when the reader of out closes the pipe. A
+// command that rarely writes would otherwise keep running long after a reader such as 'head -1' has exited.
+// stop cancels the context and waits for the polling goroutine.
 func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	file, ok := out.(*os.File)
@@ -25,7 +25,7 @@ func WhileRead(parent context.Context, out io.Writer) (ctx context.Context, stop
 		return ctx, func() { cancel(nil) }
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { // ends with ctx
+	wg.Go(func() { // exits when ctx is done
 		for await.Pause(ctx, readerPause) {
 			if pipe.ReaderIsGone(file) {
 				cancel(syscall.EPIPE)

@@ -8,11 +8,12 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// DemoRecords is the folder for undo records within the folder of a demo's cluster.
+// DemoRecords is the subdirectory of a demo cluster's directory that holds its undo records.
 const DemoRecords = "records"
 
-// recordsDir returns the folder for what zooctl remembers of its changes to the ensemble of the
-// line, or "". The records of a demo end with it, also those of other terminals.
+// recordsDir returns the directory for the undo journal and import marks of the invocation's ensemble, or "".
+// A demo's records, including those written from other terminals, are stored with its cluster so that they
+// are deleted with it.
 func (a *App) recordsDir() string {
 	if c := a.localCluster(); c != nil {
 		dir := filepath.Join(c.Folder(), DemoRecords)
@@ -23,9 +24,9 @@ func (a *App) recordsDir() string {
 	return a.Dirs().State
 }
 
-// localCluster returns the cluster of this machine that the line works on, or nil.
+// localCluster returns the local cluster that the invocation targets, or nil.
 func (a *App) localCluster() *localcluster.Cluster {
-	t, err := a.Target(context.Background()) // it asks no server
+	t, err := a.Target(context.Background()) // contacts no server
 	if err != nil {
 		return nil
 	}

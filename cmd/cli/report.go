@@ -27,7 +27,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// panicked is a panic: a bug in zooctl.
+// panicError is a recovered panic, which indicates a bug in zooctl.
 type panicked struct {
 	value any
 	stack []byte
@@ -35,7 +35,7 @@ type panicked struct {
 
 func (p *panicked) Error() string { return fmt.Sprint(p.value) }
 
-// Problem is a failure as it is shown.
+// Problem is an error prepared for display as text or JSON.
 type Problem struct {
 	Reason string `json:"error"`
 	Op     string `json:"op,omitempty"`
@@ -43,7 +43,7 @@ type Problem struct {
 	Code   int    `json:"code"`
 	Hint   string `json:"hint,omitempty"`
 
-	Log []string `json:"log,omitempty"` // the last lines of the server that did not start
+	Log []string `json:"log,omitempty"` // the log tail of a server that failed to start
 
 	notNow bool // busy or timed out; --quiet hides it
 }
@@ -71,7 +71,8 @@ func (a *App) Report(ctx context.Context, err error) int {
 	return status
 }
 
-// assess returns what the user must see of err, the exit status, and the signal that has ended the line, or 0.
+// classify returns the problems to show for err, the exit code, and the signal that interrupted the command
+// (0 if none).
 func (a *App) assess(ctx context.Context, err error) (problems []Problem, status int, death syscall.Signal) {
 	if status, ok := errors.AsType[Reported](err); ok {
 		return nil, int(status), 0
@@ -147,14 +148,14 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
 	p.Hint = a.asTyped(a.Addressed(p.Hint))
-	if p.Code == exit.Usage { // other reasons may quote the commands of users
+	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
 		p.Reason = a.asTyped(a.Addressed(p.Reason))
 	}
 	return p
 }
 
-// asked returns the command the user typed, not the internal step that failed. A failure to
-// connect keeps its name, since its path is that of a server.
+// displayOp returns the operation name for an error message: the command that the user typed rather than the
+// internal step that failed. "connect" is kept, because its path is a server address.
 func asked(cmd *cobra.Command, bad *ops.Error) string {
 	if op := CommandName(cmd); op != "" && bad.Op != "connect" {
 		return op
@@ -185,7 +186,7 @@ func (a *App) ShowProblem(p Problem) {
 	}
 }
 
-// showEach shows problems, and each hint once.
+// showEach prints problems, omitting repeated hints.
 func (a *App) showEach(problems []Problem) {
 	shown := make(map[string]bool)
 	for _, p := range problems {
@@ -197,7 +198,7 @@ func (a *App) showEach(problems []Problem) {
 	}
 }
 
-// wants reports whether the command line asks for a format, also if it failed before its flags were parsed.
+// wantsFormat reports whether the command line requests an output format, even if flag parsing failed.
 func (a *App) wants(format string) bool {
 	if a.IsSet["output"] {
 		return a.Output == format

@@ -18,7 +18,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// RunsCommand makes cmd take up to most paths, then "--" and a command to run.
+// RunsCommand configures cmd to accept "PATH… -- CMD [ARG…]" and pass both parts to run. most is the maximum
+// number of paths.
 func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Command, paths, argv []string) error) *cobra.Command {
 	if cmd.Annotations == nil {
 		cmd.Annotations = spec.Writes(spec.Znode.OneOrMore(), spec.Program)
@@ -58,7 +59,8 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 
 const shellLineFlag = "command"
 
-// ShellLineFlag lets a command of [App.RunsCommand] take a line for the user's shell, as flock does.
+// ShellLineFlag adds -c to a command configured by [App.RunsCommand]. As in flock(1), the value is run by the
+// user's shell.
 func ShellLineFlag(cmd *cobra.Command) {
 	cmd.Flags().StringP(shellLineFlag, "c", "", "run `LINE` with $SHELL -c instead of -- CMD")
 }
@@ -75,14 +77,15 @@ func CutAtDash(cmd *cobra.Command, args []string) (before, argv []string, err er
 	}
 }
 
-// Child returns the command argv with the line's input, output and signals, and the environment env. In a script
-// of lines its input is empty: the lines that follow are not the command's.
+// Child returns a command that runs argv with the environment env and the invocation's streams and signal
+// handling. If the shell is reading a script from stdin, the child gets no stdin, so that it cannot consume
+// the rest of the script.
 func Child(a *App, argv, env []string) runner.Command {
 	run := runner.Command{
 		Argv: argv, Env: subprocess.WithZooctlOnPath(env), Stdout: a.Out, Stderr: a.Err, Grace: time.Duration(a.Line.Running.Grace),
 		SuspendSignals: a.Shell.signals.Suspend, IgnoreSignals: a.Shell.inJob, JobControl: !a.Shell.InShell,
 		OnMessage: a.Notice, OnWarning: a.Warn,
-		OnGuardKilled: subprocess.Kill, // 'kill -9 $PPID' means zooctl
+		OnGuardKilled: subprocess.Kill, // a job's 'kill -9 $PPID' hits the watchdog but is meant for zooctl
 	}
 	if a.Line.departure != nil {
 		run.OnStart = a.Line.departure.JobStarts
@@ -99,8 +102,8 @@ func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	return Child(a, argv, resolverOf(a).ChildEnvironment(t))
 }
 
-// RunStep runs a child that is one step of the line, and returns its exit code. A signal that interrupts the
-// child ends the line with an error, whatever that code is.
+// RunStep runs a child process as one step of a command and returns its exit code. If a signal interrupted
+// the child, RunStep returns an error regardless of the exit code.
 func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err error) {
 	var interrupted syscall.Signal
 	run.Interrupted = func(s syscall.Signal) { interrupted = s }
@@ -139,8 +142,8 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	return &Failure{Op: CommandName(cmd), Path: path, Err: TrimPath(err, path)}
 }
 
-// TrimPath returns err without the operation and path that a Failure adds again: those of an *ops.Error or a
-// Failure at path. Joined errors stay as they are, since each is shown by itself.
+// TrimPath strips the "OP PATH: " prefix from an *ops.Error or Failure about path, so that wrapping it in a
+// Failure does not repeat the prefix. Joined errors are returned unchanged, since each is printed separately.
 func TrimPath(err error, path string) error {
 	var op string
 	if bad, ok := errors.AsType[*Failure](err); ok {

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// credentialsOf returns the reader of secrets for the line. It asks on the line's terminal, if there is one.
+// credentialsOf returns the invocation's credential loader, which prompts on the terminal if there is one.
 func credentialsOf(a *App) *target.Credentials {
 	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.advise, Typed: typedSecrets{a.Shell}}
 	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
@@ -28,14 +28,14 @@ func (a *App) Password(ctx context.Context, user, where string) (string, error) 
 	return credentialsOf(a).Password(ctx, user, where)
 }
 
-// TypedSecrets returns the secrets that were typed, by the identity they belong to.
+// TypedSecrets returns a copy of the secrets entered at prompts, keyed by identity.
 func (s *ShellState) TypedSecrets() map[string][]byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return maps.Clone(s.Secrets)
 }
 
-// typedSecrets keeps secrets for all lines of a shell.
+// typedSecrets caches prompted secrets for the lifetime of a shell.
 type typedSecrets struct{ shell *ShellState }
 
 func (s typedSecrets) Get(key string) ([]byte, bool) {

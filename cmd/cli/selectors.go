@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/selector"
 )
 
-// Selectors returns the tally for the patterns, maps and identities of the line, and puts it into the context of cmd.
-// The gate names those without a hit before it writes, and the line at its end.
+// Selectors returns the tally that counts matches of the command's patterns, mappings and identities, and
+// stores it in cmd's context. Selectors that matched nothing are reported before the mutation pipeline
+// writes, and when the command finishes.
 func (a *App) Selectors(cmd *cobra.Command) *selector.Tally {
 	if a.Line.selectors == nil {
 		a.Line.selectors = selector.New(a.Notice)
@@ -19,7 +20,8 @@ func (a *App) Selectors(cmd *cobra.Command) *selector.Tally {
 	return a.Line.selectors
 }
 
-// nameUnmatched is silent after a failure: the command may not have seen all that a selector could match.
+// reportUnmatched reports selectors that matched nothing. It is silent after an error, because the command
+// may have stopped before reaching a match.
 func (a *App) nameUnmatched(err error) {
 	if status, _ := errors.AsType[Reported](err); err == nil || status == exit.No {
 		a.Line.selectors.NameMisses()

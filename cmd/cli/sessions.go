@@ -10,13 +10,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Keep returns the sessions for work that outlasts them, such as a wait, a watch or a job; for one piece of work
-// there is [App.Do]. A service waits for its first server indefinitely: it may start before ZooKeeper does.
+// Keep returns a source of sessions for work that must survive session expiry, such as a wait, a watch or a
+// job. Use [App.Do] for a single operation. If service is set, the first connection is retried indefinitely,
+// since a service may start before ZooKeeper.
 //
-// In a script, Keep names an ensemble that only 'context use' has chosen.
+// In a script, Keep prints a notice if the ensemble was selected only by 'context use'.
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 	a.Line.service = a.Line.service || service
-	if _, err := a.Target(ctx); err == nil { // otherwise the first session fails with it
+	if _, err := a.Target(ctx); err == nil { // opening the first session reports the error
 		a.nameChosenEnsemble()
 	}
 	return a.newSessions()
@@ -32,10 +33,10 @@ func (a *App) newSessions() *target.Sessions {
 }
 
 func (a *App) nameChosenEnsemble() {
-	// Not advice: it names the command that has made the choice.
+	// Not advice: the message mentions 'context use' only as the cause.
 	if a.Line.chosenBefore && !a.Answerable {
 		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
-		a.Line.chosenBefore = false // once is enough
+		a.Line.chosenBefore = false // print the notice only once
 	}
 }
 
@@ -45,9 +46,10 @@ func (a *App) watchDeparture(conn *ops.Conn) {
 	}
 }
 
-// WorkerSignals prepares this program to be a worker, and handles its signals, see [subprocess.Signals.TwoSteps].
+// WorkerSignals prepares the process to run as a worker and sets up two-stage shutdown: the first signal
+// cancels begin, and a later one cancels ctx.
 func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
-	if !a.Shell.InShell { // other lines may need more
+	if !a.Shell.InShell { // a shell's other commands may need more threads
 		subprocess.KeepThreadsFew()
 	}
 	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
@@ -55,7 +57,7 @@ func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 	return ctx, begin, stop
 }
 
-// reportSession tells the user and systemd that a command has lost its session, or has no server.
+// reportSession notifies the user and systemd of a change in the connection state.
 func reportSession(a *App, c session.Change) {
 	if c.State == session.Connected {
 		sdnotify.Connected()
@@ -67,7 +69,7 @@ func reportSession(a *App, c session.Change) {
 	}
 }
 
-// outageReporter returns a function that tells the user, at growing intervals, why there is no server.
+// outageReporter returns a function that reports why no server is reachable, at increasing intervals.
 func outageReporter(a *App) func(why error) {
 	var outage session.Outage
 	return func(why error) {
@@ -79,6 +81,7 @@ func outageReporter(a *App) func(why error) {
 	}
 }
 
-// SpeaksForUnit reports whether the line reports its state to systemd. A service does that from a start script,
-// too. A 'lock run' there is only a step, and the unit is not ready because of it.
+// SpeaksForUnit reports whether this invocation should send its state to systemd. That is true for the unit's
+// main process, and for a service even if a start script launched it. A 'lock run' in such a script is only
+// one step and must not mark the unit as ready.
 func SpeaksForUnit(a *App) bool { return a.Line.service || sdnotify.IsMainProcess() }

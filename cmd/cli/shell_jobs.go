@@ -16,19 +16,19 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// Job is a line that runs in the background of a shell.
+// Job is a command running in the background of a shell.
 type Job = subprocess.Line
 
-// StartJob runs the words of a line in the background, with sessions of its own. Its
-// output goes to out; on a terminal its messages do, too.
+// StartJob runs a command line in the background on its own sessions. Its stdout goes to out, as does its
+// stderr on a terminal.
 func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
 	line, _ := a.preview(words)
 	a.startJob(ctx, out, words, line, true)
 	return 0
 }
 
-// startJob returns a channel for the status of the line, and a function that ends it. With announce, it says when the
-// line starts and ends.
+// startJob starts a background job. It returns a channel that receives the exit code, and a function that
+// cancels the job. If announce is set, it prints a message when the job starts and finishes.
 func (a App) startJob(ctx context.Context, out io.Writer, words []string, line token.Line, announce bool) (status <-chan int, end func()) {
 	streams := Streams{In: NoInput, Out: out, Err: a.Err, Terminal: a.Terminal}
 	if a.Terminal {
@@ -66,7 +66,8 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	return result, end
 }
 
-// watchedBy returns what a line watches, if it only prints the changes.
+// watchedBy returns the watches that a command line sets. It returns nil unless the command is a watch that
+// only prints changes.
 func (a *App) watchedBy(line token.Line) (keys []watches.Key) {
 	if a.Shell.Watches == nil || !spec.Has(line.Command, spec.Watches) || line.HasDash() {
 		return nil
@@ -81,10 +82,10 @@ func (a *App) watchedBy(line token.Line) (keys []watches.Key) {
 	return keys
 }
 
-// StartIfLasting runs a line of zkCli.sh that leaves a lasting watch as a job, and returns once that is set. It
-// reports false for any other line.
+// StartIfLasting runs a zkCli.sh command that sets a persistent watch (addWatch) as a background job, and
+// returns once the watch is set. For any other command, started is false.
 func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []string) (status int, started bool) {
-	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.MayLast) { // most lines need no second tree
+	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.MayLast) { // cheap check that usually avoids building another command tree
 		return 0, false
 	}
 	line, ours := a.preview(words)
@@ -93,7 +94,7 @@ func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []s
 	}
 	ready, setReady := context.WithCancel(context.Background())
 	defer setReady()
-	result, end := a.startJob(watches.WithReady(ctx, setReady), out(), words, line, a.atPrompt()) // a script has asked for no job
+	result, end := a.startJob(watches.WithReady(ctx, setReady), out(), words, line, a.atPrompt()) // in a script, do not announce the implicit job
 	await := func(ctx context.Context, until <-chan struct{}) int {
 		select {
 		case <-until:

@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ZkCliFlag gives a command in a shell one of zkCli.sh's flags. It is hidden, since help also serves other lines.
+// ZkCliFlag registers a zkCli.sh flag on cmd when running in a shell. The flag is hidden because the same
+// help text is used outside the shell.
 func ZkCliFlag(a *App, cmd *cobra.Command, value *bool, name, letter string) {
 	if a.Shell.InShell {
 		cmd.Flags().BoolVarP(value, name, letter, false, "")
@@ -20,8 +21,8 @@ func ZkCliFlag(a *App, cmd *cobra.Command, value *bool, name, letter string) {
 	}
 }
 
-// sessionsWith returns the sessions of the shell with an ensemble, by their keys. Lines with other settings have
-// their own.
+// sessionsWith returns the shell's sessions with ensemble t, by cache key. There can be several, one for each
+// combination of connection settings.
 func (s *ShellState) sessionsWith(t *Target) map[string]*ops.Conn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -30,7 +31,8 @@ func (s *ShellState) sessionsWith(t *Target) map[string]*ops.Conn {
 	return all
 }
 
-// EndSession ends the shell's session with the ensemble of the line, with its watches and added identities.
+// EndSession closes the shell's sessions with the current ensemble and discards their watches and added
+// identities.
 func EndSession(ctx context.Context, a *App) (err error) {
 	a.Shell.Watches.Remove(func(k watches.Key) bool { return k.Ensemble == a.Shell.Ensemble })
 	t, err := a.Target(ctx)
@@ -45,8 +47,8 @@ func EndSession(ctx context.Context, a *App) (err error) {
 	return err
 }
 
-// AddIdentity gives an identity to the shell's present and later sessions with the ensemble of the line. secret is
-// as [target.Credentials.Identity] takes it.
+// AddIdentity adds an identity to the shell's current and future sessions with the current ensemble. See
+// [target.Credentials.Identity] for the format of secret.
 func AddIdentity(a *App, cmd *cobra.Command, scheme, secret string) error {
 	ctx, credentials := cmd.Context(), credentialsOf(a)
 	t, err := a.Target(ctx)
@@ -57,7 +59,7 @@ func AddIdentity(a *App, cmd *cobra.Command, scheme, secret string) error {
 	if err != nil {
 		return err
 	}
-	// A server ends the session that sends an identity which it refuses, so another one tries it first.
+	// A server closes a session whose authentication fails, so try the identity on a separate session first.
 	withIt := func(c *ops.Config) { c.Auth = append(c.Auth, id) }
 	if err := a.DoApart(ctx, withIt, func(ctx context.Context, conn *ops.Conn) error { return conn.Sync(ctx, "/") }); err != nil {
 		return err

@@ -16,54 +16,58 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// ShellState is what the lines of one shell share. Only the goroutine that runs
-// the lines touches it, except for Muted and, while a line is typed, conns and Secrets.
+// ShellState is the state shared by all commands of one shell. Only the goroutine that runs the commands
+// accesses it, with two exceptions: Muted is atomic, and completion uses conns and Secrets while a line is
+// being typed.
 type ShellState struct {
 	Getenv           func(string) string
-	newRoot          func(*App) *cobra.Command // the tree of commands for one line
+	newRoot          func(*App) *cobra.Command // builds the command tree for one invocation
 	mu               sync.Mutex                // guards conns and Secrets, which completion reads, too
-	conns            map[string]*ops.Conn      // by target
-	Secrets          map[string][]byte         // typed for --auth
-	Dir              string                    // where relative paths start
+	conns            map[string]*ops.Conn      // open sessions, by target key
+	Secrets          map[string][]byte         // secrets entered at --auth prompts
+	Dir              string                    // the working znode, where relative paths start
 	PreviousDir      string                    // where 'cd -' goes
-	InShell          bool                      // a shell runs the lines
-	Ensemble         Ensemble                  // chosen for the shell's lines
+	InShell          bool                      // commands are run by zooctl's shell
+	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
-	kept             *target.Kept              // nil outside a shell and browse
-	Interactive      bool                      // a user types the lines, at a prompt or in browse
-	Background       bool                      // this is the background process of a hold
+	kept             *target.Kept              // the pinned ensemble; nil outside a shell and browse
+	Interactive      bool                      // a user enters the commands, at a prompt or in browse
+	Background       bool                      // this is a holder process; see [App.InBackground]
 	Sources          int                       // depth of nested source commands
-	Script           bool                      // the lines are read from stdin
-	MidLine          bool                      // the last answer did not end with a newline
+	Script           bool                      // commands are read from stdin
+	MidLine          bool                      // the last output did not end with a newline
 	Demo             *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
 	Typed            func() []string           // the lines typed at the prompt, oldest first
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
-	Jobs             subprocess.Lines          // lines in the background
-	inJob            bool                      // the line runs in the background of a shell, and gets no signals
+	Jobs             subprocess.Lines          // background jobs
+	inJob            bool                      // this is a background job, which receives no signals
 	shownForms       map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	LastSignal       atomic.Int32              // the last signal
 	signals          *subprocess.Signals       // nil until Listen
-	death            subprocess.Death          // of the program, after its line
+	death            subprocess.Death          // the signal to re-raise when the process exits
 
-	Interrupted      bool // SIGINT ended the line, and so this program
-	ChildInterrupted bool // the same, but Ctrl-C went only to a child that had the terminal
+	Interrupted      bool // SIGINT interrupted the command and will terminate this process
+	ChildInterrupted bool // likewise, but Ctrl-C reached only a child that owned the terminal
 
-	Shells  []*shell.Shell      // those that write beside the lines: the one at the prompt, and any with a job
-	Watches *watches.Set        // nil outside a shell, and in its background
-	Aliases map[string][]string // the words that a name stands for at the beginning of a line
-	// CompletePath suggests znodes at a prompt, unless it returns false; nil where there is no prompt.
+	Shells  []*shell.Shell      // shells with asynchronous output: the interactive one and any with jobs
+	Watches *watches.Set        // nil outside a shell and in background jobs
+	Aliases map[string][]string // expansions of command aliases
+	// CompletePath overrides znode completion at the prompt. If it is nil or returns false, the default
+	// completion is used.
 	CompletePath func(cmd *cobra.Command, a *App, dir, typed, stem string) bool
-	// Show shows an answer at a prompt, unless it returns false.
+	// Show overrides how a result is displayed at the prompt. If it is nil or returns false, the result is
+	// printed normally.
 	Show func(ctx context.Context, a *App, v render.View) (bool, error)
-	// Redo runs the earlier line with a number again; nil where Watches is.
+	// Redo reruns a numbered history entry. It is nil whenever Watches is nil.
 	Redo func(cmd *cobra.Command, a *App, number int) error
-	// Opened gets each new session of an interactive shell, to report its loss.
+	// Opened is called for each new session of an interactive shell, so that the shell can report when the
+	// session is lost.
 	Opened func(a *App, conn *ops.Conn)
 }
 
-// Close ends the lines in the background and the sessions with the ensembles.
+// Close stops the background jobs and watches, and closes all sessions.
 func (s *ShellState) Close() {
 	s.Jobs.End(s.Jobs.List())
 	s.Watches.Remove(func(watches.Key) bool { return true })
@@ -72,6 +76,6 @@ func (s *ShellState) Close() {
 	s.conns = nil
 	s.mu.Unlock()
 	for _, conn := range all {
-		_ = conn.Close() // the session ends either way
+		_ = conn.Close() // if Close fails, the session expires
 	}
 }

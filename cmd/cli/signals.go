@@ -7,17 +7,18 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 )
 
-// Listen returns a context that ends at the first signal that asks this program to end. stop waits for the
-// listening goroutine.
+// Listen returns a context that is cancelled by the first termination signal. stop stops listening and waits
+// for the signal goroutine.
 func (s *ShellState) Listen(parent context.Context) (ctx context.Context, stop func()) {
 	s.signals = &subprocess.Signals{Suspended: &s.Muted, Last: &s.LastSignal}
 	return s.signals.Listen(parent)
 }
 
-// Signals returns the handler of the line's signals.
+// Signals returns the invocation's signal handler.
 func Signals(a *App) *subprocess.Signals { return a.Shell.signals }
 
-// planDeath makes the program die of a signal after the line. A shell continues instead.
+// setExitSignal records a signal to re-raise after the command finishes. It does nothing in a shell, which
+// keeps running.
 func (s *ShellState) planDeath(d subprocess.Death) {
 	if !s.InShell && s.death.Signal == 0 {
 		s.death = d
@@ -26,5 +27,6 @@ func (s *ShellState) planDeath(d subprocess.Death) {
 	}
 }
 
-// DieIfInterrupted ends the program by the signal of the keyboard that has ended its line, if one has.
+// DieIfInterrupted terminates the process by re-raising the keyboard signal, if any, that interrupted its
+// command.
 func (s *ShellState) DieIfInterrupted() { s.death.Die() }

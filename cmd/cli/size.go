@@ -18,7 +18,7 @@ func (n *size) Set(s string) error {
 	return err
 }
 
-// String writes n, and nothing for a size that is not set.
+// String formats n, or returns "" if n is zero.
 func (n *size) String() string {
 	if *n == 0 {
 		return ""
@@ -26,5 +26,5 @@ func (n *size) String() string {
 	return strconv.Itoa(int(*n))
 }
 
-// Type names the value in help.
+// Type returns the value's type name for help.
 func (n *size) Type() string { return "size" }

@@ -13,11 +13,11 @@ import (
 
 const listMatches hints.Hint = "name one znode at a time; `zooctl ls -d {pattern}` lists the matches"
 
-// checkStars finds a pattern among the arguments that take none. "*" may be part of a name, so a path counts as a
-// pattern only if no znode has that name and others match it.
+// checkGlobs detects a glob in an argument that does not support patterns. "*" is legal in a znode name, so a
+// path counts as a glob only if it does not exist literally and matches other znodes.
 //
-// A name such as *.example.com gets only a warning: the znode of an idle recipe is absent, whatever its neighbours
-// are called. A name of nothing but stars is refused, except where the command may create it.
+// A name such as *.example.com only gets a warning, because it may be the path of an idle recipe, whose znode
+// does not exist. A bare "*" or "**" is rejected, unless the command may be meant to create it.
 func (a *App) checkStars(cmd *cobra.Command) error {
 	declared := spec.Of(cmd)
 	if declared.Access < spec.AccessRead {
@@ -68,14 +68,15 @@ func (a *App) znodeOfLocation(arg string) (on *App, path string) {
 	return a.InContext(name), path
 }
 
-// starred returns path up to the end of its last name with a "*".
+// globPrefix returns path up to and including the last component that contains "*".
 func starred(path string) string {
 	last := strings.LastIndexByte(path, '*')
 	rest, _, _ := strings.Cut(path[last+1:], "/")
 	return path[:last+1] + rest
 }
 
-// matchOfStars returns a znode that the stars in path match, or "" if there is none or they are part of a name.
+// firstGlobMatch returns a znode that matches path as a glob. It returns "" if nothing matches or the name
+// exists literally.
 func (a *App) matchOfStars(cmd *cobra.Command, path string) string {
 	if !strings.Contains(path, "*") {
 		return ""
@@ -86,7 +87,7 @@ func (a *App) matchOfStars(cmd *cobra.Command, path string) string {
 	if err != nil {
 		return "" // the command reports that, or waits for the servers
 	}
-	matches, _ := conn.Glob(ctx, starred(path)) // what is no pattern is a name
+	matches, _ := conn.Glob(ctx, starred(path)) // an invalid pattern is treated as a literal name
 	if len(matches) == 0 || matches[0] == starred(path) {
 		return ""
 	}

@@ -2,7 +2,7 @@ package cli
 
 import "io"
 
-// Streams are the input and output of a line.
+// Streams holds the standard streams of an invocation.
 type Streams struct {
 	In        io.Reader
 	Out, Err  io.Writer
@@ -10,7 +10,7 @@ type Streams struct {
 	CanPrompt bool // In and Err are terminals, so a question can be asked
 }
 
-// Streams returns the input and output of the line.
+// Streams returns the invocation's standard streams.
 func (a *App) Streams() Streams {
 	return Streams{In: a.In, Out: a.Out, Err: a.Err, Terminal: a.Terminal, CanPrompt: a.Answerable}
 }
@@ -18,7 +18,8 @@ func (a *App) Streams() Streams {
 // CanPrompt reports whether a question can be asked.
 func (a *App) CanPrompt() bool { return a.Answerable }
 
-// Nested returns the App for lines that run within this one, such as those of a shell. They start with its settings.
+// Nested returns an App for commands that run inside this one, such as a shell's commands. It inherits the
+// settings and uses the streams s.
 func (a *App) Nested(s Streams) *App {
 	return &App{
 		In: s.In, Out: s.Out, Err: s.Err, Terminal: s.Terminal, Answerable: s.CanPrompt, NoPager: a.NoPager,

@@ -10,13 +10,13 @@ import (
 )
 
 type (
-	// Ensemble names an ensemble in one of three ways.
+	// Ensemble identifies an ensemble by connection string, local cluster name or context name.
 	Ensemble = target.Ensemble
 	// Target is the ensemble of a command line, with its connection settings.
 	Target = target.Target
 )
 
-// resolverOf returns what the line and its shell say about the ensemble.
+// resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
 func resolverOf(a *App) *target.Resolver {
 	return &target.Resolver{
 		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.kept,
@@ -31,7 +31,7 @@ func (l *line) boundFlags() target.BoundFlags {
 	return target.BoundFlags{Settings: givenFlags(l.flags), For: l.flagsFor}
 }
 
-// Target returns the ensemble of the line.
+// Target resolves the invocation's ensemble and caches the result.
 func (a *App) Target(ctx context.Context) (*Target, error) {
 	if a.Line.Target == nil {
 		r := resolverOf(a)
@@ -47,8 +47,8 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 	return a.Line.Target, nil
 }
 
-// ChosenEnsemble returns what the line, the shell, the environment or an earlier command has chosen,
-// or nothing.
+// ChosenEnsemble returns the ensemble selected by flags, the shell, the environment or an earlier command
+// such as 'context use'. It returns the zero value if none is selected.
 func (a *App) ChosenEnsemble() (Ensemble, error) {
 	chosen, _, err := resolverOf(a).Choose()
 	return chosen, err
@@ -57,20 +57,20 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 // NamedEnsemble returns the context with a name, or else the local cluster.
 func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a).NamedEnsemble(name) }
 
-// KeepEnsemble makes the ensemble of this line that of all following lines, whatever other
-// processes choose. restore brings back the state before.
+// KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
+// default. restore undoes this.
 func (a *App) KeepEnsemble() (restore func()) {
 	ensemble, before := a.Shell.Ensemble, a.Shell.kept
 	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
 		a.Shell.use(kept)
 		if named {
-			a.Line.flagsFor = kept.Ensemble // they do not follow 'use'
+			a.Line.flagsFor = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
 		}
 	}
 	return func() { a.Shell.Ensemble, a.Shell.kept = ensemble, before }
 }
 
-// UseEnsemble makes the following lines of a shell work on an ensemble.
+// UseEnsemble switches the shell's subsequent commands to e.
 func (a *App) UseEnsemble(e Ensemble) { a.Shell.use(resolverOf(a).Keep(e)) }
 
 func (s *ShellState) use(kept *target.Kept) {
@@ -83,11 +83,11 @@ func (s *ShellState) isDemo(servers string) bool {
 	return s.kept != nil && s.kept.Demo && s.kept.Ensemble.Servers == servers
 }
 
-// ShellEnvironment returns the environment for a line of the system's shell that works on t.
+// ShellEnvironment returns the environment for a system shell command that should use ensemble t.
 func (a *App) ShellEnvironment(t *Target) []string { return resolverOf(a).ShellEnvironment(t) }
 
-// InContext returns the App for work of this line on the ensemble of a context. If the line names an
-// ensemble, its identities and TLS settings stay with that one.
+// InContext returns a copy of a that targets the named context. If the command line selected an ensemble
+// explicitly, its authentication and TLS flags keep applying only to that ensemble.
 func (a *App) InContext(name string) *App {
 	other := onEnsemble(a, Ensemble{Context: name})
 	other.Line.flagsFor = cmp.Or(a.Line.flagsFor, a.Line.Ensemble)

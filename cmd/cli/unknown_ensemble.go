@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// checkUnknownEnsembles finds NAME:/PATH and HOST:PORT/PATH that are read as relative paths, although no znode has
-// their first name. Where a missing znode is no error, the command would hide the mistake.
+// checkUnknownEnsembles warns about NAME:/PATH and HOST:PORT/PATH arguments that are being treated as
+// relative paths although their first component does not exist. A command that tolerates missing znodes would
+// otherwise hide the mistake.
 func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
 	declared := spec.Of(cmd)
 	if declared.Access != spec.AccessRead {
@@ -30,7 +31,7 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
 	return nil
 }
 
-// isMissing reports whether the servers say that there is no znode at path.
+// isMissing reports whether the servers confirm that path does not exist.
 func (a *App) isMissing(cmd *cobra.Command, path string) bool {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()

@@ -19,7 +19,7 @@ import (
 
 const listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 
-// UsageErrorf returns a UsageError for cmd, with a hint at its help.
+// UsageErrorf returns a usage error for cmd, with a hint that points to its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
 	return &Failure{Op: CommandName(cmd), Err: misuse(cmd, format, args...)}
 }
@@ -42,7 +42,8 @@ func CommandName(cmd *cobra.Command) string {
 	return op
 }
 
-// Command returns the command that words name, or the root command. It is not for running.
+// Command looks up the command that words invoke, falling back to the root command. The result is for
+// inspection and must not be run.
 func (a App) Command(words []string) *cobra.Command {
 	a.Line.Words = words
 	return token.Read(a.Shell.newRoot(&a), words).Command
@@ -56,14 +57,14 @@ func checkArgCount(cmd *cobra.Command) error {
 	return Between(spec.Of(cmd).ArgRange())(cmd, cmd.Flags().Args())
 }
 
-// Exactly takes n arguments.
+// Exactly returns a validator that requires n arguments.
 func Exactly(n int) cobra.PositionalArgs { return Between(n, n) }
 
-// AtLeast takes n arguments or more.
+// AtLeast returns a validator that requires n or more arguments.
 func AtLeast(n int) cobra.PositionalArgs { return Between(n, 1<<30) }
 
-// Between takes least to most arguments. The message shows what the command
-// wants in the words of its own synopsis.
+// Between returns a validator that requires an argument count from least to most, inclusive. Its error quotes
+// the command's synopsis.
 func Between(least, most int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) >= least && len(args) <= most {
@@ -83,7 +84,7 @@ func Between(least, most int) cobra.PositionalArgs {
 // FlagError turns cobra's error about a flag into a UsageError.
 func (a *App) FlagError(cmd *cobra.Command, err error) error {
 	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || nearCommand(cmd, word) != "") {
-		return UnknownCommand(cmd, word) // the flag may be one of the command that was meant
+		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
@@ -114,7 +115,7 @@ func invalidValue(flag *pflag.Flag, value string, why error) string {
 	return fmt.Sprintf("%q is %v", value, why)
 }
 
-// UnknownCommand is the error of a word that is no command below cmd.
+// UnknownCommand returns the usage error for a word that is not a subcommand of cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
 	hint := cmp.Or(nearCommand(cmd, word), listCommands.With(strings.Fields(cmp.Or(CommandName(cmd), "commands"))))
 	if strings.ContainsAny(word, "|>;&") {

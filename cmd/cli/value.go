@@ -21,16 +21,15 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// Value is where the data of a znode comes from: an argument, "-" for all of
-// stdin, or --file.
+// Value reads znode data from an argument, from stdin ("-") or from --file.
 type Value struct{ File string }
 
 func (v *Value) Flag(cmd *cobra.Command) {
 	spec.FileVar(cmd.Flags(), &v.File, "file", "", "read the value from `FILE`")
 }
 
-// Read returns the data from the argument or the file; given reports whether there was either. It refuses a
-// value above the request limit without reading all of it.
+// Read returns the data and whether any source was given. It rejects a value above the request size limit
+// without reading all of it.
 func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (data []byte, given bool, err error) {
 	byFile := cmd.Flags().Changed("file")
 	limit, err := a.maxRequest(cmd.Context())
@@ -57,14 +56,16 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 	return []byte(args[0]), true, a.checkMarkedValue(cmd, path, args[0])
 }
 
-// warnOfUTF16 finds text from the > of Windows PowerShell. A value is bytes, so it is stored as it is.
+// warnOfUTF16 warns if data looks like the UTF-16 that Windows PowerShell's ">" writes. Values are raw bytes,
+// so the data is not converted.
 func (a *App) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
 	if bytes.HasPrefix(data, []byte("\xff\xfe")) && bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
 		a.Warn(Label(CommandName(cmd), path) + "the file is UTF-16, as PowerShell's > writes it, and is stored so; most readers of a znode expect UTF-8")
 	}
 }
 
-// checkMarkedValue finds a value that is meant as @FILE. A script may mean the text, so there it only warns.
+// checkAtFileValue rejects a value of the form @FILE if that file exists, since the user probably meant
+// --file. A script may intend the literal text, so it only gets a warning.
 func (a *App) checkMarkedValue(cmd *cobra.Command, path, value string) error {
 	name, marked := strings.CutPrefix(value, "@")
 	if !marked {
@@ -88,7 +89,7 @@ func (v *Value) wrap(cmd *cobra.Command, path string, err error) error {
 	return &Failure{Op: CommandName(cmd), Path: path, Err: err}
 }
 
-// maxRequest returns the size of the largest request that the servers take.
+// maxRequest returns the size of the largest request that the servers accept.
 func (a *App) maxRequest(ctx context.Context) (int, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -97,13 +98,13 @@ func (a *App) maxRequest(ctx context.Context) (int, error) {
 	return cmp.Or(t.MaxBuffer(), ops.MaxRequest), nil
 }
 
-// MaxValue returns the size of the largest value in a file. It works without an ensemble, too.
+// MaxValue returns the size limit for a value read from a file. It works even if no ensemble can be resolved.
 func (a *App) MaxValue(ctx context.Context) int {
 	limit, _ := a.maxRequest(ctx) // a command that needs the ensemble fails when it connects
 	return max(limit, int(a.maxBuffer), ops.MaxRequest)
 }
 
-// bounded reads all of r, up to the request limit.
+// readLimited reads all of r and fails if it exceeds limit bytes.
 func bounded(r io.Reader, limit int) ([]byte, error) {
 	data, err := plaintext.ReadAll(r, limit)
 	if errors.Is(err, plaintext.ErrTooLarge) {
@@ -112,10 +113,10 @@ func bounded(r io.Reader, limit int) ([]byte, error) {
 	return data, err
 }
 
-// OwnerOf is the session that an ephemeral znode belongs to.
+// OwnerOf formats the session ID that owns an ephemeral znode, or "-" for other znodes.
 func OwnerOf(s *ops.Stat) string { return statrecord.Owner(s) }
 
-// created is the answer of create in JSON and YAML.
+// pathResult is the JSON and YAML output of [App.PrintPath].
 type created struct {
 	Path string `json:"path"`
 }

@@ -1,4 +1,6 @@
-// Package progress shows the progress of long work on a terminal.
+// Package progress shows a progress bar on a terminal. [Start] creates a [Bar].
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package progress
 
 import (
@@ -16,9 +18,9 @@ import (
 // showDelay is how long work takes before a bar appears.
 const showDelay = 500 * time.Millisecond
 
-// Bar is a line on a terminal. It may be used by several goroutines.
+// Bar is a progress bar. It is safe for concurrent use.
 type Bar struct {
-	out   io.Writer // nil if it is no terminal
+	out   io.Writer // nil if the output is not a terminal
 	what  atomic.Pointer[string]
 	total int
 	began time.Time
@@ -28,8 +30,8 @@ type Bar struct {
 	shown *mpb.Bar
 }
 
-// Start returns a bar for work with total steps, or with an unknown number if total is 0. It never appears
-// if w is no terminal. The caller stops it.
+// Start returns a bar labelled what for total steps; 0 means the total is unknown. The bar appears only if w
+// is a terminal. The caller must call Stop.
 func Start(w io.Writer, what string, total int) *Bar {
 	b := &Bar{total: total, began: time.Now()}
 	b.what.Store(&what)
@@ -39,10 +41,10 @@ func Start(w io.Writer, what string, total int) *Bar {
 	return b
 }
 
-// Set tells how many steps are done.
+// Set sets the number of completed steps.
 func (b *Bar) Set(done int) { b.Show("", done) }
 
-// Show is Set for work with several parts. what is the part, or "" if it is the same.
+// Show is like Set, but also changes the label to what unless what is empty.
 func (b *Bar) Show(what string, done int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -70,7 +72,7 @@ func (b *Bar) show() {
 		mpb.AppendDecorators(decor.AverageETA(decor.ET_STYLE_GO)))
 }
 
-// Stop removes the bar. It may be called twice.
+// Stop removes the bar. It is safe to call more than once.
 func (b *Bar) Stop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

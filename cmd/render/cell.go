@@ -13,21 +13,20 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// The kinds of cells besides strings, integers, bools and time.Time. A
-// command says what a value is; this package says how it looks.
+// Cell types, in addition to strings, integers, bools and time.Time. A value's type determines its
+// formatting.
 type (
 	// Size is a number of bytes: rounded on a terminal ("1.4 MB"), exact in a
 	// pipe.
 	Size int64
-	// Hex is a number that is known by its hexadecimal form, such as a zxid
-	// or a session id.
+	// Hex is a number shown in hexadecimal, such as a zxid or a session ID.
 	Hex int64
 	// Span is a duration, shown to three digits on a terminal and exactly in
 	// a pipe.
 	Span time.Duration
-	// Age is a time of birth: how long ago on a terminal ("9m"), exact in a pipe.
+	// Age is a start time. A terminal shows the elapsed time ("9m"), and a pipe the exact timestamp.
 	Age time.Time
-	// State is a word with a colour of its own: green if Good, red if Bad.
+	// State is a status word, shown in green if Good and in red if Bad.
 	State struct {
 		Word      string
 		Good, Bad bool
@@ -82,7 +81,7 @@ func (p *page) cell(v any) cell {
 
 func (h Hex) appendTo(b []byte) []byte { return strconv.AppendUint(append(b, "0x"...), uint64(h), 16) }
 
-// Text is the size as a cell shows it.
+// Text formats s with a unit for a terminal, and as an exact byte count otherwise.
 func (s Size) Text(terminal bool) string {
 	if terminal {
 		return formatSize(int64(s))
@@ -107,7 +106,7 @@ func (p *page) clean(s string) string {
 // escapes.
 func Escape(s string) string { return escape(s, "") }
 
-// escape is Escape that lets the characters in keep pass.
+// escape is like Escape but leaves the characters in keep unchanged.
 func escape(s, keep string) string {
 	if isPlain(s) {
 		return s
@@ -146,10 +145,10 @@ func isControl(r rune) bool {
 	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
 }
 
-// paint gives s a style, if the page has colours.
+// paint applies style to s if colour is enabled.
 func (p *page) paint(style palette.Style, s string) string { return p.painted(style.Text(s)) }
 
-// painted returns t with its styles, if the page has colours.
+// painted renders t, with its styles if colour is enabled.
 func (p *page) painted(t palette.Text) string {
 	if !p.colour {
 		return t.Plain

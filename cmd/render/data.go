@@ -11,14 +11,14 @@ import (
 
 // Datum is the bytes of one znode.
 type Datum struct {
-	Name  string // printed above the bytes of each of several, on a terminal
+	Name  string // heading shown on a terminal if there are several values
 	Bytes []byte
-	Value any // for programs; hold the bytes in it as a Payload
+	Value any // the JSON and YAML form; embed a Payload for the bytes
 }
 
-// Data is the bytes of znodes. In a pipe it is exactly those bytes, one znode's after the other's. On a
-// terminal JSON is indented, long binary data is shortened, control bytes are escaped, and the last line
-// is ended. Programs get the Value of the only Datum, or a list of them where Many is set.
+// Data is a view of znode values. A pipe receives the exact bytes, concatenated. On a terminal, JSON is
+// indented, long binary data is truncated, control bytes are escaped, and a final newline is added. JSON and
+// YAML output is the single Datum's Value, or a list of Values if Many is set.
 type Data struct {
 	Items []Datum
 	Many  bool
@@ -86,14 +86,14 @@ func (d Data) text(p *page) error {
 	return nil
 }
 
-// Payload holds bytes in JSON: in "data" where they are UTF-8, in "data_b64"
-// where they are not. Put it into a struct to give that struct the field.
+// Payload encodes bytes in JSON, as "data" if they are valid UTF-8 and as "data_b64" otherwise. Embed it in a
+// struct to add that field.
 type Payload struct {
 	Data    *string `json:"data,omitempty"`
 	DataB64 *string `json:"data_b64,omitempty"`
 }
 
-// Bytes returns the Payload of b. No bytes are the empty string.
+// Bytes returns the Payload for b. Nil or empty data becomes the empty string.
 func Bytes(b []byte) Payload {
 	s := string(b)
 	if utf8.ValidString(s) {

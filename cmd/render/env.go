@@ -4,11 +4,11 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
-// FormatEnv is the format of the commands that can print variables for a shell. It is not among
-// [Formats], because most commands have none.
+// FormatEnv is the output format that prints shell variable assignments. It is not in [Formats], because few
+// commands support it.
 const FormatEnv = "env"
 
-// Exported is a view with variables for a shell, which the format env prints in its place.
+// Exported wraps a view with environment variables, which [FormatEnv] prints instead of the view.
 type Exported struct {
 	View
 	Env []Variable
@@ -17,7 +17,7 @@ type Exported struct {
 // Variable is an environment variable.
 type Variable struct{ Name, Value string }
 
-// env prints a line for a POSIX shell for each variable.
+// env prints an export statement for each variable.
 func (e Exported) env(w interface{ WriteString(string) (int, error) }) error {
 	for _, v := range e.Env {
 		if _, err := w.WriteString(Export(v.Name, v.Value) + "\n"); err != nil {
@@ -27,6 +27,6 @@ func (e Exported) env(w interface{ WriteString(string) (int, error) }) error {
 	return nil
 }
 
-// Export returns the line by which a POSIX shell sets and exports a variable. Whatever the value
-// contains, the shell expands nothing in it.
+// Export returns a POSIX shell statement that exports a variable. The value is quoted so that the shell
+// expands nothing in it.
 func Export(name, value string) string { return "export " + name + "=" + shellquote.Word(value) }

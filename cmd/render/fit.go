@@ -10,19 +10,19 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// minColumn is the width below which a table rather drops a column than shortens one. An address
-// with its port, a session id and every number fit into it.
+// minColumn is the narrowest width to which a column is truncated before columns are dropped instead. It is
+// wide enough for an address with port, a session ID or any number.
 const minColumn = 24
 
 // tableFit makes the rows of a table fit the window.
 type tableFit struct {
-	windowWidth, gap int   // columns of the window, and between two cells; no room means no limit
-	wrapAll          bool  // no cell may lose text
+	windowWidth, gap int   // window width (unlimited if not positive), and the space between cells
+	wrapAll          bool  // wrap long cells instead of truncating or dropping them
 	natural          []int // the widest cell of each column so far
-	kept             []int // the columns that are shown; the first rows decide
-	widths           []int // of the kept columns
+	kept             []int // indexes of the visible columns, chosen from the first batch of rows
+	widths           []int // widths of the visible columns
 	shortened        bool
-	stacked          bool // a column of sentences has no room, so each row becomes a record
+	stacked          bool // a prose column does not fit, so each row is printed as a record
 }
 
 // measure sets the columns and their widths for the next rows.
@@ -59,7 +59,7 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 
 func isSentence(text string) bool { return len(text) > minColumn && strings.Count(text, " ") > 2 }
 
-// limit gives no column more than a width, and reports whether the table fits then.
+// capWidths caps every column at the given width and reports whether the table then fits.
 func (f *tableFit) limit(most int) bool {
 	f.widths = nil
 	total := -f.gap
@@ -85,8 +85,8 @@ func (f *tableFit) leastUseful(rows [][]cell) int {
 	return len(f.kept) - 1
 }
 
-// lines returns the lines of a cell. Sentences wrap, and so does text with a match; a name loses its middle, since
-// the names in a list often differ only at their ends.
+// lines fits a cell into width. Prose and text with a highlighted match are wrapped. Names are elided in the
+// middle, since names in a list often differ only at the start or end.
 func (f *tableFit) lines(c cell, width int) []palette.Text {
 	const maxLines = 12
 	text := c.styled()
@@ -97,7 +97,7 @@ func (f *tableFit) lines(c cell, width int) []palette.Text {
 		var lines []palette.Text
 		at := 0
 		for _, line := range Wrap(c.text, width) {
-			at += strings.Index(c.text[at:], line) // after the blanks that were dropped
+			at += strings.Index(c.text[at:], line) // skip the spaces that Wrap dropped
 			lines = append(lines, text.Slice(at, at+len(line)))
 			at += len(line)
 		}
@@ -105,12 +105,12 @@ func (f *tableFit) lines(c cell, width int) []palette.Text {
 	default:
 		f.shortened = true
 		head := Truncate(c.text, (width-1)/2)
-		tail := strings.TrimLeft(runewidth.TruncateLeft(c.text, total-width/2, ""), " ") // a blank replaces half a character
+		tail := strings.TrimLeft(runewidth.TruncateLeft(c.text, total-width/2, ""), " ") // TruncateLeft pads with a space if it splits a wide character
 		return []palette.Text{palette.Join(text.Slice(0, len(head)), palette.Plain.Text("…"), text.Slice(len(c.text)-len(tail), len(c.text)))}
 	}
 }
 
-// omissionNote says what the table leaves out, or is empty.
+// omissionNote returns a note on the dropped columns and truncated cells, or "" if there are none.
 func (f *tableFit) omissionNote(head []string) string {
 	var missing []string
 	for i, name := range head {
@@ -127,7 +127,7 @@ func (f *tableFit) omissionNote(head []string) string {
 	return "(-o wide also shows " + strings.Join(missing, ", ") + ")"
 }
 
-// cutEnd shortens s to a number of columns, and marks the cut.
+// ellipsize truncates s to width columns, ending it with "…" if it was too long.
 func cutEnd(s string, width int) string { return runewidth.Truncate(s, max(1, width), "…") }
 
 // Wrap breaks a line into lines of at most width columns, at blanks where it can.

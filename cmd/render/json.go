@@ -9,9 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// json writes the values of v. A list is a JSON array with a value on each
-// line, so that it can be written as it comes and read by line; a stream is a
-// value a line and no array. On a terminal a single value is indented.
+// json writes v as JSON. A list is an array with one element per line, so that it can be written
+// incrementally and read line by line. A stream is JSON Lines. A single value is indented on a terminal.
 func (p Printer) json(w *bufio.Writer, v View) error {
 	form, values := v.values()
 	if form != list {
@@ -31,7 +30,7 @@ func (p Printer) json(w *bufio.Writer, v View) error {
 	n := 0
 	for value, err := range values {
 		if err != nil {
-			return err // the array stays open, so that a part is not valid JSON
+			return err // leave the array unclosed so that partial output is not valid JSON
 		}
 		line, err := compact(value, p.Terminal)
 		if err != nil {
@@ -72,7 +71,7 @@ func (p Printer) jsonValue(w *bufio.Writer, value any, indent bool) error {
 	return err
 }
 
-// compact is the JSON of v without its newline.
+// compact encodes v as single-line JSON without a trailing newline.
 func compact(v any, terminal bool) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(jsonWriter{&b, terminal})
@@ -81,10 +80,12 @@ func compact(v any, terminal bool) ([]byte, error) {
 	return withHexIDs(bytes.TrimSuffix(b.Bytes(), []byte("\n"))), err
 }
 
-// JSONWriter returns a writer of JSON to a terminal. What is written to it must be whole values.
+// JSONWriter returns a writer that makes JSON safe for a terminal by escaping control characters. Each Write
+// must contain complete JSON values.
 func JSONWriter(w io.Writer) io.Writer { return jsonWriter{w, true} }
 
-// jsonWriter writes whole values of JSON, each with one call of Write as [json.Encoder] does.
+// jsonWriter escapes control characters in JSON if terminal is set. It expects one complete value per Write,
+// as [json.Encoder] provides.
 type jsonWriter struct {
 	io.Writer
 

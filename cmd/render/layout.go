@@ -17,21 +17,19 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// grid draws a table with lines around its cells: -o table. It is for people,
-// so its cells are escaped wherever it goes, and it is drawn when its last
-// row is there.
+// grid draws a bordered table for -o table. The format is meant for humans, so cells are escaped even in a
+// pipe. Nothing is drawn until all rows have been read.
 func (p *page) grid(head []string, rows iter.Seq2[[]any, error]) error {
 	p.terminal, p.colour = true, false
 	const borders = 4
 	return p.layout(head, rows, math.MaxInt, &tableFit{windowWidth: p.width - borders, gap: 3}, func(name string) string { return name })
 }
 
-// batchRows is how many rows of a table without lines are laid out together: the
-// first are shown while the others are read.
+// batchRows is the number of rows laid out at once in a borderless table, so that output starts before all
+// rows have been read.
 const batchRows = 500
 
-// columns lays out a table for a terminal, without lines. An empty table has
-// no heading.
+// columns draws a borderless table for a terminal. An empty table has no heading.
 func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
 	fit := &tableFit{windowWidth: p.width, gap: 2, wrapAll: head == nil}
 	return p.layout(head, rows, batchRows, fit, strings.ToUpper,
@@ -82,7 +80,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 				return err
 			}
 			table.Reset()
-			twwidth.SetCondition(runewidth.NewCondition()) // it empties a cache that would keep every text
+			twwidth.SetCondition(runewidth.NewCondition()) // clears tablewriter's width cache, which would otherwise grow without bound
 		}
 	}
 	err := draw()
@@ -109,7 +107,8 @@ func (p *page) writeAsRecords(head []string, rows [][]cell) error {
 	return nil
 }
 
-// begin sets the heading of a table. The first row tells which columns are numbers.
+// setHeader sets the table's heading and alignment. Columns that are numeric in the first row are
+// right-aligned.
 func (p *page) begin(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
 	align := make([]tw.Align, len(fit.kept))
@@ -139,12 +138,11 @@ func (p *page) fitted(fit *tableFit, row []cell) []string {
 	return texts
 }
 
-// borderlessRenderer draws the tables of tablewriter without lines and without blanks at
-// the end of a line, which would wrap in a narrow window. Columns keep their
-// place from one batch of rows to the next, unless a cell needs more room.
+// borderlessRenderer is a tablewriter renderer that draws no borders and no trailing spaces, which would wrap
+// in a narrow window. Columns keep their positions across batches unless a cell needs more room.
 type borderlessRenderer struct {
 	out  *bufio.Writer
-	head map[int]tw.CellContext // waits for the first row
+	head map[int]tw.CellContext // held back until the first row is drawn
 	fit  *tableFit
 }
 

@@ -6,8 +6,9 @@ import (
 	"sync"
 )
 
-// withLists returns v with an empty list for each nil one, which JSON would show as null. It changes nothing that v
-// refers to. A field with the tag `null:"unknown"` stays null, since nil says something else there.
+// withEmptySlices returns v with every nil slice replaced by an empty one, so that JSON shows [] instead of
+// null. It copies rather than modifies the original. A field tagged `null:"unknown"` stays null, because
+// there nil means unknown rather than empty.
 func withLists(v any) any {
 	if v == nil || !mayHaveNull(reflect.TypeOf(v)) {
 		return v
@@ -22,7 +23,7 @@ func filledCopy(v reflect.Value) reflect.Value {
 	return c
 }
 
-// fill replaces the nil lists in v, and what leads to them by copies.
+// fill replaces the nil slices in v, copying every pointer, map and slice on the way to them.
 func fill(v reflect.Value) {
 	if !mayHaveNull(v.Type()) {
 		return
@@ -56,16 +57,18 @@ func fill(v reflect.Value) {
 	}
 }
 
-// fieldRules says whether JSON can have a field, and whether its zero value may be a null that stands for a list.
+// fieldRules reports whether f appears in JSON, and whether its zero value could produce a null that should
+// be [].
 func fieldRules(f reflect.StructField) (shown, mayBeNull bool) {
 	tag := f.Tag.Get("json")
 	omitted := strings.Contains(tag, ",omitzero") || (strings.Contains(tag, ",omitempty") && f.Type.Kind() != reflect.Struct)
 	return (f.IsExported() || f.Anonymous) && tag != "-", !omitted && f.Tag.Get("null") == ""
 }
 
-var nullTypes sync.Map // whether a reflect.Type may have a list that is null
+var nullTypes sync.Map // caches mayHaveNull by reflect.Type
 
-// mayHaveNull spares the rows of long tables, and large trees, a copy.
+// mayHaveNull reports whether a value of type t can contain a nil slice that would be encoded as null. The
+// check avoids copying long tables and large trees needlessly.
 func mayHaveNull(t reflect.Type) bool {
 	known, ok := nullTypes.Load(t)
 	if !ok {
@@ -81,7 +84,7 @@ func reachesList(t reflect.Type, seen map[reflect.Type]bool) bool {
 	case reflect.Interface:
 		return true
 	case reflect.Slice:
-		return t.Elem().Kind() != reflect.Uint8 // bytes are a string
+		return t.Elem().Kind() != reflect.Uint8 // []byte is encoded as a string
 	case reflect.Pointer, reflect.Map:
 		return reachesList(t.Elem(), seen)
 	case reflect.Struct:

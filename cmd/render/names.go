@@ -10,7 +10,7 @@ import (
 type Names[T any] struct {
 	Table[T]
 	Label func(T) (name, mark string)
-	Style func(T) palette.Style // of the name; may be nil
+	Style func(T) palette.Style // the name's style; may be nil
 }
 
 func (n Names[T]) text(p *page) error {

@@ -2,7 +2,7 @@ package render
 
 import "iter"
 
-// Parts are views below one another, for people. JSON and YAML show Value.
+// Parts is a view whose text form is several views in sequence. JSON and YAML show Value.
 type Parts struct {
 	Value any
 	Views []View

@@ -9,9 +9,10 @@ import (
 )
 
 const (
-	// maxFieldNumber is far below the limit of the format, so that few other bytes pass as protobuf.
+	// maxFieldNumber is far below protobuf's own limit, so that arbitrary binary data is rarely mistaken for
+	// a message.
 	maxFieldNumber = 10_000
-	// maxMessageDepth limits the messages within messages that are decoded.
+	// maxMessageDepth limits the decoding of nested messages.
 	maxMessageDepth = 10
 )
 
@@ -23,8 +24,8 @@ const (
 	wireFixed32 = 5
 )
 
-// afterHBasePrefix returns the message in a znode of HBase. It follows "PBUF", which may follow the
-// byte 0xff, a length and the id of the writer.
+// afterHBasePrefix returns the protobuf message in an HBase znode. The message follows the magic "PBUF",
+// which may be preceded by the byte 0xff, a length and the writer's ID.
 func afterHBasePrefix(data []byte) ([]byte, bool) {
 	const header = 5
 	if len(data) > header && data[0] == 0xff {
@@ -70,7 +71,7 @@ func protobufField(wireType uint64, data []byte, depth int) (text string, size i
 	}
 	size = n + int(number)
 	inner := data[n:size]
-	// The tag of a string in field 1 is a line break.
+	// A message that starts with a string in field 1 can look like text, because that tag is the byte "\n".
 	if depth < maxMessageDepth && (!isText(inner) || bytes.HasPrefix(inner, []byte("\n"))) {
 		if fields, ok := protobuf(inner, depth+1); ok {
 			return fmt.Sprintf("{\n%s%*s}", fields, 2*depth, ""), size

@@ -38,7 +38,7 @@ func (r Record) text(p *page) error {
 	return p.columns(nil, func(yield func([]any, error) bool) {
 		for row := range rows {
 			value := p.cell(row[1])
-			value.number = false // fields have little in common: none is aligned
+			value.number = false // a record mixes types, so do not right-align numbers
 			if !yield([]any{styledCell(palette.Faint.Text(row[0].(string))), value}, nil) {
 				return
 			}
@@ -46,7 +46,7 @@ func (r Record) text(p *page) error {
 	})
 }
 
-// Text is an answer of a few words or lines. JSON and YAML show Value.
+// Text is a short plain-text result. JSON and YAML show Value.
 type Text struct {
 	Text  string // without the last newline
 	Value any
@@ -66,7 +66,7 @@ func (t Text) text(p *page) error {
 	return p.WriteByte('\n')
 }
 
-// Silent is an answer without text output. JSON and YAML show Value.
+// Silent is a result without text output. JSON and YAML show Value.
 type Silent struct{ Value any }
 
 func (s Silent) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }

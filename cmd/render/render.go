@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// Formats are the values that Printer.Format takes, in the order of help.
+// Formats returns the valid values of Printer.Format, in the order that help lists them.
 func Formats() []string { return []string{"text", "json", "yaml", "table", "wide"} }
 
-// ErrFormat is the error of a format that is none of Formats.
+// ErrFormat is returned for an unknown output format.
 var ErrFormat = errors.New("unknown output format: want one of " + strings.Join(Formats(), ", "))
 
 // CheckFormat returns ErrFormat unless format is one of Formats.
@@ -25,8 +25,8 @@ func CheckFormat(format string) error {
 	return nil
 }
 
-// A View is an answer that can be shown in every format. Its kinds are Table,
-// Record, Tree, Data, Stream, Text, Parts and Silent.
+// A View is a command result that can be printed in every format. Implementations include [Table], [Record],
+// [Tree], [Data], [Stream], [Text], [Parts] and [Silent].
 type View interface {
 	values() (shape, iter.Seq2[any, error]) // for programs: JSON and YAML
 	text(p *page) error                     // for people and pipes
@@ -48,11 +48,11 @@ type Printer struct {
 	Format   string           // one of Formats; "" is text
 	Terminal bool             // Out is a terminal
 	Colour   bool             // Out understands colour and the user wants it
-	Now      func() time.Time // what relative times count from; nil is time.Now
+	Now      func() time.Time // the reference for relative times; nil means time.Now
 	Width    int              // columns of the terminal, which tables fit unless Format is wide; 0 is no limit
 }
 
-// page is the destination of one view as text.
+// page is the writer and the settings for printing one view as text.
 type page struct {
 	*bufio.Writer
 	terminal, colour, wide bool
@@ -100,7 +100,7 @@ func (p Printer) page(w *bufio.Writer, wide bool) *page {
 	return &page{width: p.Width, Writer: w, terminal: p.Terminal, colour: p.Colour && p.Terminal, wide: wide, now: now()}
 }
 
-// single returns the values of a view that has one.
+// single implements View.values for a view with a single value.
 func single(v any) (shape, iter.Seq2[any, error]) {
 	return one, func(yield func(any, error) bool) { yield(v, nil) }
 }

@@ -11,7 +11,7 @@ import (
 // Column is one column of a Table or a Stream.
 type Column[T any] struct {
 	Name string
-	Cell func(T) any // a string, an integer, a bool, a time.Time or a kind of this package
+	Cell func(T) any // returns a string, integer, bool, time.Time or a cell type such as Size
 	Wide bool        // shown with -o wide and -o table only
 }
 
@@ -30,7 +30,7 @@ func (t Table[T]) rows() ([]string, iter.Seq2[[]any, error]) {
 
 func (Table[T]) isTable() {}
 
-// IsTable reports whether people see v as the rows of a table, of which there may be none.
+// IsTable reports whether v is displayed as a table, possibly an empty one.
 func IsTable(v View) bool {
 	_, ok := v.(interface{ isTable() })
 	return ok
@@ -41,9 +41,8 @@ func (t Table[T]) text(p *page) error {
 	return p.table(names(columns), cells(t.Rows, columns))
 }
 
-// Stream is a list of events as they happen: one JSON object a line for
-// programs, one row a line for people, each written out before the next is
-// waited for.
+// Stream is a view of live events, printed as one row or one JSON object per line. Each event is flushed
+// before waiting for the next.
 type Stream[T any] struct {
 	Events  iter.Seq2[T, error]
 	Columns []Column[T]
@@ -122,8 +121,8 @@ func cells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any
 	}
 }
 
-// table writes rows: bare in a pipe, laid out under a heading on a terminal. A
-// table of one column is a list and needs neither.
+// table writes tab-separated rows to a pipe, and aligned columns with a heading to a terminal. A single
+// column is always written as a plain list.
 func (p *page) table(head []string, rows iter.Seq2[[]any, error]) error {
 	if p.terminal && len(head) > 1 {
 		return p.columns(head, rows)
@@ -146,7 +145,7 @@ func (p *page) writeTabbed(row []any) error {
 		if i > 0 {
 			line = append(line, '\t')
 		}
-		switch v := v.(type) { // the first two only save time, in answers with millions of rows
+		switch v := v.(type) { // the first two cases are fast paths for very large results
 		case string:
 			line = append(line, p.clean(v)...)
 		case Hex:

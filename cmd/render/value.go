@@ -19,13 +19,14 @@ const (
 	maxHex = 256
 	// maxUnpacked is the size of the largest decompressed value that is shown without --decode.
 	maxUnpacked = 8 << 20
-	// maxNesting limits the levels that are indented: the blanks grow with the square of the depth.
+	// maxNesting is the deepest JSON that is indented. The amount of indentation grows quadratically with
+	// depth.
 	maxNesting = 32
 	// maxArrayLine is the width up to which an array of JSON stays on one line.
 	maxArrayLine = 60
 )
 
-// value is the data of a znode as people read it.
+// value is znode data formatted for display.
 type value struct {
 	notes []string // how the text differs from the stored bytes
 	text  string   // safe for a terminal
@@ -92,7 +93,7 @@ func interpret(data []byte) value {
 	return v
 }
 
-// format sets the text for uncompressed data, and returns a note on its form.
+// format sets v.text from uncompressed data. It returns a note on the detected encoding, or "".
 func (v *value) format(data []byte) (note string) {
 	if message, ok := afterHBasePrefix(data); ok {
 		if v.text, ok = protobuf(message, 0); ok {

@@ -85,7 +85,8 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"}, nil
 }
 
-// yamlNumber converts a number of JSON. YAML 1.1 reads an exponent only with a point and a sign.
+// yamlNumber converts a JSON number. YAML 1.1 accepts an exponent only if it is signed and the mantissa has a
+// decimal point.
 func yamlNumber(text string) *yaml.Node {
 	if !strings.ContainsAny(text, ".eE") {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!int", Value: text}
@@ -102,8 +103,8 @@ func yamlNumber(text string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!float", Value: text}
 }
 
-// nearlyTyped matches strings that resemble a boolean, a number or a time. Not all of them need quotes, but scripts
-// that compare outputs have seen them so.
+// ambiguousScalar matches strings that resemble a boolean, number or timestamp. Not all of them need quotes,
+// but they stay quoted for scripts that compare output.
 var nearlyTyped = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^((?i:y|n|yes|no|on|off)|=|<<` +
 		`|[-+]?(0[xbo][[:xdigit:]_]+|(\d[\d_]*(:[0-5]?\d)*(\.[\d_]*)?|\.[\d_]+)([eE][-+]?\d+)?)` +
@@ -121,8 +122,8 @@ func style(s string) yaml.Style {
 	return 0
 }
 
-// yamlMany reads the rest of the array or object that open began. The names
-// of an object are strings, and so values like any other.
+// yamlCollection reads the rest of the array or object that starts with open. Object keys are read like any
+// other string value.
 func yamlMany(dec *json.Decoder, open json.Delim) (*yaml.Node, error) {
 	node := &yaml.Node{Kind: yaml.SequenceNode, Tag: "!!seq"}
 	if open == '{' {

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// alias is a name for the first words of a line in JSON and YAML.
+// alias is the JSON and YAML form of a shell alias.
 type alias struct {
 	Name    string `json:"name"`
 	Command string `json:"command"`
@@ -92,7 +92,8 @@ func splitDefinition(args []string) ([]string, error) {
 	return slices.Concat([]string{name}, words, args[1:]), err
 }
 
-// expand replaces an alias at the beginning of a line. One may stand for another, but none for itself.
+// expandAlias expands an alias at the start of words. Aliases may refer to other aliases, but each is
+// expanded at most once.
 func expand(a *cli.App, words []string) []string {
 	for seen := map[string]bool{}; len(words) > 0 && a.Shell.Aliases[words[0]] != nil && !seen[words[0]]; {
 		seen[words[0]] = true

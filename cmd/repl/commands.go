@@ -1,4 +1,7 @@
-// Package repl holds the shell, and the commands that only a shell has.
+// Package repl implements the shell and demo commands ([Commands]) and the shell built-ins such as cd and
+// jobs ([ShellCommands]). The line editor is in package shell.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package repl
 
 import (
@@ -18,7 +21,7 @@ var Catalog = catalog.List{
 // Commands returns the commands of this package.
 func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
 
-// ShellCommands returns the commands that work on what the lines of a shell share.
+// ShellCommands returns the built-in commands that are available only in the shell.
 func ShellCommands(a *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		newCd(a), newPwd(a), newHistory(a), newJobs(a), newKill(a), newSource(a), newRepeat(a), newTime(a), newAlias(a), newUse(a), newClear(a), newExit(a),
@@ -26,7 +29,8 @@ func ShellCommands(a *cli.App) []*cobra.Command {
 	}
 }
 
-// inForeground makes a command refuse to run as a job, which has a session and a state of its own.
+// foregroundOnly makes cmd fail when run as a background job, since a job does not share the shell's session
+// and state.
 func inForeground(a *cli.App, cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

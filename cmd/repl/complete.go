@@ -22,15 +22,16 @@ import (
 )
 
 const (
-	// maxSuggested is the largest number of znodes that one key suggests.
+	// maxSuggested is the maximum number of znodes or files suggested at once.
 	maxSuggested = 500
-	// maxSorted is the largest number of names that one key sorts as ls does.
+	// maxSorted is the maximum number of names put into natural order per key press.
 	maxSorted = 2000
 	// maxFuzzy is the maximum number of fuzzy matches.
 	maxFuzzy = 20
 )
 
-// completion holds the suggestions for one line. The line's command may ask it to complete a path.
+// completion carries path suggestions from completePath back to complete. It travels in the context, because
+// cobra sits between the two.
 type completion struct {
 	paths []shell.Suggestion
 	found bool
@@ -80,7 +81,8 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 	return near
 }
 
-// joinLetters gives each flag one row: a letter follows its long form in list, and goes into its description.
+// mergeShorthands gives each flag a single menu row. A shorthand, which follows its long form in list, is
+// moved into the long form's description.
 func joinLetters(list []shell.Suggestion) (joined []shell.Suggestion) {
 	for _, s := range list {
 		long := len(joined) - 1
@@ -93,8 +95,8 @@ func joinLetters(list []shell.Suggestion) (joined []shell.Suggestion) {
 	return joined
 }
 
-// suggestFiles suggests the files of this machine that begin with a text. It suggests none for an
-// empty text, because the word may as well be something else.
+// suggestFiles suggests the local files that start with text. It suggests nothing for an empty word, which
+// may not be meant as a file at all.
 func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	if text == "" {
 		return nil
@@ -157,10 +159,10 @@ func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		names = shell.Fuzzy(all, stem, maxFuzzy)
 	}
 	total := len(names)
-	if total > maxSuggested { // the first one represents the omitted ones: Tab inserts the common prefix
+	if total > maxSuggested { // Tab inserts the common prefix, so add an entry that stands for the omitted names
 		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Open: true})
 	}
-	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches come best first
+	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches keep their ranking
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
 	}
 	names = names[:min(len(names), maxSuggested)]

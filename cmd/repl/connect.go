@@ -30,7 +30,7 @@ With an argument the shell switches as with 'use', also if no server answers the
 					return err
 				}
 			}
-			_ = cli.EndSession(cmd.Context(), a) // the user may leave because that ensemble is gone
+			_ = cli.EndSession(cmd.Context(), a) // the old ensemble may be unreachable, which must not prevent the switch
 			if next.Count() > 0 {
 				switchTo(a, next)
 				a.Line.Target = nil

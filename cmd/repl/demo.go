@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// cleanupTime is the longest time that a demo takes to remove its ensemble.
+// cleanupTimeout limits the time spent removing a demo's ensemble.
 const cleanupTime = 20 * time.Second
 
 func newDemo(a *cli.App) *cobra.Command {
@@ -81,8 +81,9 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 	return cmd
 }
 
-// startDemo starts the ensemble, and returns the flag by which other terminals reach it. A listed
-// one has a name, unless the user's state folder cannot hold it.
+// startDemo starts the demo ensemble and returns, in connectFlag, the flag that other terminals use to reach
+// it. If listed is set, it registers a named cluster in the user's state directory. Otherwise, or if that
+// fails, it starts a temporary one.
 func startDemo(ctx context.Context, wanted localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, reach string, err error) {
 	if listed {
 		wanted.Name = unusedName(wanted.Name)
@@ -97,7 +98,7 @@ func startDemo(ctx context.Context, wanted localcluster.Spec, listed bool) (c *l
 	return c, s, "-z " + s.Servers[0], nil
 }
 
-// unusedName returns stem, with a number if a cluster has that name.
+// unusedName returns stem, with a numeric suffix if a cluster of that name exists.
 func unusedName(stem string) string {
 	name := stem
 	for n := 2; ; n++ {
@@ -108,7 +109,7 @@ func unusedName(stem string) string {
 	}
 }
 
-// runDemo greets the user and runs the lines.
+// runDemo prints the greeting and runs the shell. withShop adds the sample application under /shop.
 func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach string, withShop bool) int {
 	if err := os.Mkdir(filepath.Join(s.Dir, cli.DemoRecords), 0o700); err != nil {
 		return a.Report(ctx, err)

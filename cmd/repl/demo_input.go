@@ -8,8 +8,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// pipedLines runs the lines on stdin. If there are none, as in CI or a container without a terminal,
-// it says what a demo is for: silence would look like a broken program.
+// runPiped runs the commands on stdin. If stdin is empty, as in CI or a container without a terminal, it
+// explains how to use the demo, because a silent exit would look like a bug.
 func pipedLines(ctx context.Context, a *cli.App) int {
 	in := &observedReader{Reader: a.In}
 	a.In = in

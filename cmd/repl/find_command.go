@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 )
 
-// findCommand is the shell's FindCommand for a tree of commands and the user's aliases.
+// findCommand implements [shell.Shell.FindCommand] for a command tree and the user's aliases.
 func findCommand(root *cobra.Command, aliases map[string][]string, words []string) (names []int, known bool) {
 	if aliases[words[0]] != nil {
 		return []int{0}, true

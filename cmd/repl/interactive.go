@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// interactive runs the lines that a user types. history is the file that keeps them, or "". It
-// follows the context if lines choose another.
+// interactive runs the shell at a prompt. history is the history file, or "" for none. When the user switches
+// contexts, the history file switches too.
 func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string) int {
 	s.History = history
 	a.Shell.Typed = s.Typed
@@ -31,7 +31,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 		reporter.lineRan()
 		return prompt(a)
 	}
-	root := a.Command(nil).Root() // once: building it takes longer than a key may
+	root := a.Command(nil).Root() // build the tree once; it is too slow to build on every key press
 	s.FindCommand = func(words []string) ([]int, bool) { return findCommand(root, a.Shell.Aliases, words) }
 	s.IsMissingPath = func(words []string, word string) bool { return cli.IsMissingPath(ctx, a, expand(a, words), word) }
 	system := s.System
@@ -54,15 +54,15 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	return s.Interactive(ctx)
 }
 
-// endRow moves to the next row, unless the cursor is at the start of one: only there does a whole
-// row of blanks fit without wrapping.
+// startFreshRow moves the cursor to the next row unless it is already in the first column. It prints a full
+// row of spaces, which wraps only if the cursor was further right, and then a carriage return.
 func endRow(a *cli.App) {
 	if columns, _ := a.Window(); columns > 0 && a.Shell.Getenv("TERM") != "dumb" {
 		fmt.Fprintf(a.Out, "%*s\r\x1b[K", columns, "")
 	}
 }
 
-// startUp runs the lines of the user's file, if there is one. The shell continues if one fails.
+// runShellrc sources the user's shellrc file, if it exists. The shell starts even if that fails.
 func startUp(ctx context.Context, a *cli.App) {
 	dir := a.Dirs().Config
 	if dir == "" {

@@ -34,15 +34,15 @@ zkCli.sh.`,
 	})
 }
 
-// maxKept limits the text of the lines that redo can run, in bytes. A script may have any length.
+// maxRedoBytes limits the total size of the lines kept for redo, since a script can be arbitrarily long.
 const maxKept = 4 << 20
 
-// earlierLines are the lines that a shell has run.
+// redoHistory holds the lines that this shell has run.
 type earlierLines struct {
 	outer   *shell.Shell
 	lines   []string
 	size    int
-	running []int // the numbers that are being redone
+	running []int // line numbers being redone, to detect recursion
 }
 
 func (e *earlierLines) add(line string) {
@@ -68,7 +68,7 @@ func (e *earlierLines) redo(cmd *cobra.Command, a *cli.App, n int) error {
 		return cli.UsageErrorf(cmd, "line %d would repeat itself without end", n)
 	}
 	line := lines[n-first]
-	if !slices.Contains(e.lines, line) { // zkCli.sh counts anew in each run, so the user may mean another line
+	if !slices.Contains(e.lines, line) { // from an earlier shell; zkCli.sh restarts its numbering each run, so the user may mean another line
 		if !a.CanPrompt() {
 			return cli.UsageErrorf(cmd, "line %d is from an earlier shell: !%[1]d brings it back", n)
 		}
@@ -80,7 +80,7 @@ func (e *earlierLines) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	}
 	e.running = append(e.running, n)
 	defer func() { e.running = e.running[:len(e.running)-1] }()
-	s := lineShell(a) // its output is that of this command
+	s := lineShell(a) // inherits this command's streams
 	s.Start, s.FindCommand, s.IsMissingPath = e.outer.Start, e.outer.FindCommand, e.outer.IsMissingPath
 	return cli.Exit(s.Eval(cmd.Context(), line))
 }

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// askTime limits a request for the state of the ensemble.
+	// probeTimeout limits a request for the ensemble's state.
 	askTime = 2 * time.Second
-	// askPause is the interval between such requests while no server is connected.
+	// probeInterval is the interval between such requests while disconnected.
 	askPause = 500 * time.Millisecond
-	// maxNamed is how many lost znodes one line names.
+	// maxListed is the maximum number of lost znodes listed in a message.
 	maxNamed = 10
 )
 
@@ -72,7 +72,7 @@ func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
-	n.wg.Go(func() { n.follow(c, conn) }) // ends with the session, or by close
+	n.wg.Go(func() { n.follow(c, conn) }) // exits when the session is lost or the reporter is closed
 }
 
 // follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
@@ -128,7 +128,7 @@ func (n *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
 	return all
 }
 
-// lostWith names the ephemeral znodes that a session had.
+// describeLost returns a message suffix that lists the lost ephemeral znodes, or "".
 func lostWith(ephemerals []string) string {
 	more := ""
 	if n := len(ephemerals); n > maxNamed {
@@ -141,7 +141,8 @@ func lostWith(ephemerals []string) string {
 	return ", and with it the ephemeral " + strings.Join(ephemerals, ", ") + more
 }
 
-// whyNoQuorum asks all servers, and says so if they have no quorum.
+// whyNoQuorum probes all servers and describes the outage. It returns "" if any server may be serving
+// requests.
 func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
 	ctx, cancel := context.WithTimeout(n.ctx, askTime)
 	defer cancel()
@@ -162,7 +163,7 @@ func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
 	}
 	switch {
 	case n.ctx.Err() != nil || len(alone)+len(silent) < len(c.Servers):
-		return "" // a server serves
+		return "" // cancelled, or at least one server is up
 	case len(alone) == 0:
 		return "not connected: no server answers at " + strings.Join(silent, ", ")
 	case len(silent) == 0:

@@ -67,7 +67,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 	return cmd
 }
 
-// lines runs lines from the terminal, or those on stdin, until they end.
+// runShell runs the shell, interactively on a terminal or as a script from stdin, and returns its exit code.
 func lines(ctx context.Context, a *cli.App, history string) int {
 	s := outerShell(a)
 	if a.CanPrompt() && a.Terminal {
@@ -78,7 +78,7 @@ func lines(ctx context.Context, a *cli.App, history string) int {
 	return awaitLastWatch(ctx, a, s.Lines(ctx))
 }
 
-// outerShell returns the shell of this process, whose state its lines share.
+// outerShell creates the top-level shell and initializes the shell state in a.
 func outerShell(a *cli.App) *shell.Shell {
 	s := lineShell(a)
 	earlier := &earlierLines{outer: s}
@@ -92,7 +92,8 @@ func outerShell(a *cli.App) *shell.Shell {
 	return s
 }
 
-// awaitLastWatch lets a script that ends with addWatch go on reporting changes: it has no other purpose.
+// awaitLastWatch blocks if a script's last command was addWatch, since such a script exists only to print
+// changes.
 func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 	if status != 0 || a.Shell.Watches.AwaitLast == nil {
 		return status
@@ -102,7 +103,7 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 	return a.Shell.Watches.AwaitLast(ctx)
 }
 
-// lineShell returns a shell whose lines start with the settings of this one.
+// lineShell returns a shell whose commands inherit a's settings and streams.
 func lineShell(a *cli.App) *shell.Shell {
 	line := a.Nested(a.Streams())
 	var s *shell.Shell
@@ -124,7 +125,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		case in != nil:
 			this.In, this.CanPrompt = in, false
 		case line.Shell.Script:
-			this.In = cli.NoInput // the lines that follow are not the command's
+			this.In = cli.NoInput // stdin holds the rest of the script
 		}
 		ensureNewline(line)
 		if out == nil {
@@ -134,7 +135,7 @@ func lineShell(a *cli.App) *shell.Shell {
 			return run(ctx, line.Nested(this), words)
 		}
 		this.Out, this.Terminal, this.CanPrompt = out, false, false // the reader of the pipe may use the terminal
-		defer func() { line.Shell.MidLine = false }()               // the answer went elsewhere
+		defer func() { line.Shell.MidLine = false }()               // the output was redirected
 		return run(ctx, line.Nested(this), words)
 	}
 	s = &shell.Shell{
@@ -175,19 +176,19 @@ func lineShell(a *cli.App) *shell.Shell {
 	return s
 }
 
-// readsInput reports whether a command can use a pipe, itself or in its job. After a |, any other name means
-// the system's program, such as grep, diff or find.
+// readsInput reports whether cmd, or the child command it runs, can read from a pipe. After "|", any other
+// name refers to the system program, such as grep, diff or find.
 func readsInput(cmd *cobra.Command) bool {
 	return spec.Has(cmd, spec.ReadsInput) || (spec.Has(cmd, spec.Program) && cmd.Parent() != cmd.Root())
 }
 
-// system runs a line of the system's shell, on the ensemble of this one. The line has the
-// terminal while it runs, and nothing that it starts outlives it.
+// runSystem runs text with the system shell, passing the current ensemble in the environment. The command
+// owns the terminal while it runs, and its processes are cleaned up when it exits.
 func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	var env []string
-	if t, err := a.Target(ctx); err == nil { // the line may need none
+	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
 		env = a.ShellEnvironment(t)
-	} else if e := a.Shell.Ensemble; e.Count() > 0 { // zooctl must fail there too, and not use another ensemble
+	} else if e := a.Shell.Ensemble; e.Count() > 0 { // a nested zooctl must fail too, rather than fall back to another ensemble
 		env = append(os.Environ(), "ZOOCTL_SERVERS="+e.Servers, "ZOOCTL_CLUSTER="+e.Cluster, "ZOOCTL_CONTEXT="+e.Context)
 	}
 	run := cli.Child(a, shellquote.SystemLine(text), env)
@@ -196,8 +197,8 @@ func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	return a.Report(ctx, a.ChildResult(ctx, nil, "", o, err))
 }
 
-// ensureNewline adds a newline if the last answer of a script had none. Znode data is printed exactly, and the next
-// answer must not look like part of it.
+// ensureNewline prints a newline if the previous output in a script did not end with one. Znode data is
+// printed verbatim, and the next output must not look like part of it.
 func ensureNewline(a *cli.App) {
 	if a.Shell.Script && a.Shell.MidLine {
 		_, _ = io.WriteString(a.Out, "\n") // the next write reports the error

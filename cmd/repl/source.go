@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// maxSources is the largest number of files that source each other.
+// maxSources is the maximum nesting depth of source commands.
 const maxSources = 20
 
 // maxSourceLine bounds the memory for a file without line ends. The shell has a lower limit of its own.

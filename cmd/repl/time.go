@@ -23,7 +23,7 @@ The time runs from the first request to the end of the answer. The status is tha
 		Annotations:       spec.Local(spec.Word, spec.Word.ZeroOrMore(), spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		ValidArgsFunction: completeCommand(a, 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			a.NoPager = true // the time to read is not the command's
+			a.NoPager = true // time spent in a pager would be counted
 			start := time.Now()
 			status := run(cmd.Context(), a, args)
 			fmt.Fprintf(a.Err, "took %v\n", time.Since(start).Round(10*time.Microsecond))

@@ -45,7 +45,8 @@ func switchTo(a *cli.App, e cli.Ensemble) {
 	a.Shell.Dir, a.Shell.PreviousDir = "/", ""
 }
 
-// ensembleToUse returns the context or local cluster with a name, or else the servers if it may name such.
+// ensembleToUse resolves name as "-" (the previous ensemble), a context or a local cluster. If mayBeServers
+// is set, it falls back to parsing name as a connection string.
 func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers bool) (none cli.Ensemble, _ error) {
 	switch {
 	case a.Shell.Demo != nil:
@@ -62,7 +63,7 @@ func ensembleToUse(a *cli.App, cmd *cobra.Command, name string, mayBeServers boo
 	case !mayBeServers:
 		return none, &cli.Failure{Op: cli.CommandName(cmd), Path: name, Err: err, Hint: listEnsembles.With()}
 	}
-	if _, _, err := ops.ParseServers(name); err != nil { // without the argument, which may have a password
+	if _, _, err := ops.ParseServers(name); err != nil { // do not echo the argument, which may contain a password
 		return none, cli.UsageErrorf(cmd, "%v", err)
 	}
 	return cli.Ensemble{Servers: name}, nil

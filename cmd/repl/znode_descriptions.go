@@ -14,19 +14,20 @@ import (
 const (
 	// maxDescribed is how many of the suggestions are described.
 	maxDescribed = 50
-	// descriptionAge is the age after which a description is asked for again, at the next key.
+	// descriptionTTL is the age after which the next key press refetches a description.
 	descriptionAge = 2 * time.Second
-	// descriptionWait is the longest time that the only suggestion waits for its description.
+	// descriptionWait is the maximum wait for the description of a unique match.
 	descriptionWait = 300 * time.Millisecond
 	// maxDescriptions limits the cached descriptions.
 	maxDescriptions = 10000
 )
 
-// descriptions say how large znodes are. A watch on each would cost more than it is worth.
+// descriptions caches the size and child count shown next to each suggestion. Entries expire instead of being
+// watched, because a watch per znode would cost too much.
 type descriptions struct {
 	known    map[string]description // by path
 	asking   bool
-	answered chan struct{} // closed when the last question has its answer
+	answered chan struct{} // closed when the latest fetch completes
 }
 
 type description struct {
@@ -38,8 +39,8 @@ type description struct {
 
 func (d description) isLeaf() bool { return d.text != "" && !d.parent }
 
-// describe returns what is known about the children of a znode. If some of that is missing or old,
-// it is asked for, and shown when it comes.
+// describe returns the cached descriptions of the named children of dir. Missing or stale ones are fetched in
+// the background, and the menu is redrawn when they arrive.
 func (z *znodeLists) describe(dir string, names []string) []description {
 	z.mu.Lock()
 	defer z.mu.Unlock()
@@ -57,7 +58,7 @@ func (z *znodeLists) describe(dir string, names []string) []description {
 		z.about.asking = true
 		answered := make(chan struct{})
 		z.about.answered = answered
-		z.wg.Go(func() { // ends with the answer, after listTimeout, or with the session
+		z.wg.Go(func() { // exits on the reply, after listTimeout, or when the session is closed
 			defer close(answered)
 			z.fetchDescriptions(s, old)
 		})
@@ -65,12 +66,12 @@ func (z *znodeLists) describe(dir string, names []string) []description {
 	return all
 }
 
-// awaitDescription waits a moment for the description of the only suggestion, which decides whether Tab adds
-// a blank or a slash.
+// awaitDescription waits briefly for the description of a unique match, which determines whether Tab appends
+// a space or a slash.
 func (z *znodeLists) awaitDescription(ctx context.Context, dir, name string) {
 	ctx, cancel := context.WithTimeout(ctx, descriptionWait)
 	defer cancel()
-	for range 2 { // the pending question may be about other znodes
+	for range 2 { // the fetch in flight may be for other znodes
 		if !z.describe(dir, []string{name})[0].at.IsZero() {
 			return
 		}
@@ -92,14 +93,14 @@ func (z *znodeLists) fetchDescriptions(s *listSession, paths []string) {
 	if s.err == nil {
 		ctx, cancel := context.WithTimeout(s.ctx, listTimeout)
 		defer cancel()
-		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // the names are enough
+		found, _ = s.conn.ReadAll(ctx, paths, ops.Want{Stat: true, HideKeepers: true}) // on error, show the names without descriptions
 	}
 	if z.cacheDescriptions(s, paths, found) {
 		z.screen.Renew()
 	}
 }
 
-// cacheDescriptions stores descriptions. It returns false if none has changed.
+// cacheDescriptions stores the fetched descriptions and reports whether it stored any.
 func (z *znodeLists) cacheDescriptions(s *listSession, paths []string, found []ops.Found) bool {
 	z.mu.Lock()
 	defer z.mu.Unlock()

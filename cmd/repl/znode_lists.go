@@ -17,30 +17,30 @@ import (
 const (
 	// listTimeout bounds the time that a list of children may take.
 	listTimeout = 10 * time.Second
-	// listIdle is how long the watches last after the last key that needed one.
+	// listIdle is how long the watches are kept after completion last used them.
 	listIdle = time.Minute
 	// maxLists is the largest number of watches.
 	maxLists = 64
 )
 
-// znodeLists are the children of the znodes that completion needs. Each list comes with a watch,
-// which drops it when it changes. They have a session of their own: its end drops all the watches.
+// childCache caches child lists for completion. Each list is invalidated by a watch. The cache uses its own
+// session, so that closing the session removes all watches at once.
 type znodeLists struct {
 	screen screen
 	idle   time.Duration
 
 	mu      sync.Mutex
 	chosen  cli.Ensemble
-	secrets map[string][]byte // those with which the session was opened
+	secrets map[string][]byte // the secrets that the session was opened with
 	session *listSession      // nil until one is needed
 	lists   map[string]*znodeList
 	last    *znodeList // the most recently requested list
 	about   descriptions
-	timer   *time.Timer // ends the session when it is idle
+	timer   *time.Timer // closes the session when it is idle
 	wg      sync.WaitGroup
 }
 
-// screen is a shell with suggestions on its screen.
+// suggestionView is the part of the shell that displays suggestions.
 type screen interface {
 	Renew() // the suggestions have changed
 	Hide()  // the suggestions are no longer watched
@@ -48,14 +48,14 @@ type screen interface {
 
 // znodeList is the children of one znode.
 type znodeList struct {
-	known chan struct{} // closed when the rest is set
+	known chan struct{} // closed once names and err are set
 	names []string      // sorted
 	err   error
 }
 
 // listSession is the session for completion, which may still be connecting.
 type listSession struct {
-	ctx    context.Context // ends with it
+	ctx    context.Context // cancelling it closes the session
 	cancel context.CancelFunc
 	open   chan struct{} // closed when conn or err is set
 	conn   *ops.Conn
@@ -64,8 +64,8 @@ type listSession struct {
 
 func newZnodeLists(s screen) *znodeLists { return &znodeLists{screen: s, idle: listIdle} }
 
-// children returns the sorted names below a znode. If a server has to be asked, it tells the shell
-// not to wait.
+// children returns the sorted child names of path. On a cache miss it calls [shell.Later] before blocking, so
+// that the editor does not wait.
 func (z *znodeLists) children(ctx context.Context, a *cli.App, path string) ([]string, error) {
 	l, err := z.list(a, path)
 	if err != nil {
@@ -85,7 +85,7 @@ func (z *znodeLists) children(ctx context.Context, a *cli.App, path string) ([]s
 	}
 }
 
-// list returns the list of a znode, which may still be on its way.
+// list returns the cache entry for path, which may still be loading.
 func (z *znodeLists) list(a *cli.App, path string) (*znodeList, error) {
 	chosen, err := a.ChosenEnsemble()
 	if err != nil {
@@ -106,7 +106,7 @@ func (z *znodeLists) list(a *cli.App, path string) (*znodeList, error) {
 		}
 		z.lists[path] = l
 		s := z.connect(a)
-		z.wg.Go(func() { z.follow(s, path, l) }) // ends with the list
+		z.wg.Go(func() { z.follow(s, path, l) }) // exits when the list is invalidated
 	}
 	z.last = l
 	if z.timer == nil {
@@ -125,8 +125,8 @@ func (z *znodeLists) connect(a *cli.App) *listSession {
 	s := &listSession{open: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	z.session = s
-	own := *a        // the line that is completed ends before the session does
-	z.wg.Go(func() { // ends when the session does
+	own := *a        // copy, because the session outlives this completion request
+	z.wg.Go(func() { // exits when the session is closed or lost
 		s.conn, s.err = own.Keep(s.ctx, false).Open(s.ctx)
 		close(s.open)
 		if s.err == nil {
@@ -147,10 +147,10 @@ func (z *znodeLists) connect(a *cli.App) *listSession {
 
 // follow reads a list, and forgets it when it changes.
 func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
-	<-s.open // the dial has its own timeout, and ends with the session
+	<-s.open // the dial has its own timeout and is cancelled with the session
 	ctx, cancel := context.WithCancelCause(s.ctx)
 	defer cancel(nil)
-	// The timeout is for the read alone: a deadline on ctx would also end the watch.
+	// Apply the timeout only to the read. A deadline on ctx would also cancel the watch.
 	timeout := time.AfterFunc(listTimeout, func() { cancel(context.DeadlineExceeded) })
 	list, err := s.read(ctx, path)
 	timeout.Stop()
@@ -177,7 +177,8 @@ func (z *znodeLists) follow(s *listSession, path string, l *znodeList) {
 	}
 }
 
-// read returns a watched list. It includes earlier writes of other clients, whichever server answers.
+// read lists and watches the children of path. It syncs first, so the list reflects earlier writes from other
+// sessions even on a lagging server.
 func (s *listSession) read(ctx context.Context, path string) (children.List, error) {
 	if s.err != nil {
 		return children.List{}, s.err
@@ -188,7 +189,7 @@ func (s *listSession) read(ctx context.Context, path string) (children.List, err
 	return children.Watch(ctx, s.conn, path)
 }
 
-// drop ends the session and forgets the lists. The caller holds mu.
+// drop closes the session and clears the cache. The caller holds mu.
 func (z *znodeLists) drop() {
 	if z.session != nil {
 		z.session.cancel()
@@ -198,7 +199,8 @@ func (z *znodeLists) drop() {
 	z.about = descriptions{}
 }
 
-// renew reads again what the screen needs, after an outage. A read that has waited through it may be about to give up.
+// renew clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because
+// they may be about to time out.
 func (z *znodeLists) renew() {
 	z.mu.Lock()
 	z.drop()
@@ -206,7 +208,7 @@ func (z *znodeLists) renew() {
 	z.screen.Renew()
 }
 
-// end drops everything. What is needed later is read again.
+// expire clears the idle cache and hides the suggestions.
 func (z *znodeLists) end() {
 	z.mu.Lock()
 	z.drop()
@@ -214,7 +216,7 @@ func (z *znodeLists) end() {
 	z.screen.Hide()
 }
 
-// close ends everything and waits.
+// close closes the session and waits for all goroutines.
 func (z *znodeLists) close() {
 	z.mu.Lock()
 	if z.timer != nil {

@@ -1,4 +1,6 @@
-// Package screen gives a command the whole terminal. A command describes what the window shows as a
-// [Page]; this package draws it, hands it the keys, and restores the terminal however the command
-// ends: by a key, a signal or a panic.
+// Package screen runs full-screen terminal interfaces. A command implements [Page] and calls [Run], which
+// draws the page, delivers key presses, and restores the terminal on exit, including after a signal or a
+// panic.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package screen

@@ -41,7 +41,7 @@ func (r Row) Width() int {
 	return n
 }
 
-// Fit cuts r to a number of columns, or fills it up with blanks in the style of its end.
+// Fit truncates or pads r to exactly width columns. Padding has the style of the last span.
 func (r Row) Fit(width int) Row {
 	fitted := make(Row, 0, len(r)+1)
 	last := Plain
@@ -63,7 +63,7 @@ func (r Row) Fit(width int) Row {
 	return append(fitted, Span{strings.Repeat(" ", width), last})
 }
 
-// In returns r with one style for all of it.
+// In returns a copy of r with every span set to style.
 func (r Row) In(style Style) Row {
 	painted := make(Row, len(r))
 	for i, s := range r {
@@ -72,10 +72,10 @@ func (r Row) In(style Style) Row {
 	return painted
 }
 
-// Beside puts other to the right of r, which takes width columns.
+// Beside fits r to width columns and appends other.
 func (r Row) Beside(width int, other Row) Row { return append(r.Fit(width), other...) }
 
-// line is r as the terminal gets it.
+// line renders r at the given width, with escape sequences.
 func (r Row) line(width int) string {
 	var b strings.Builder
 	for _, s := range r.Fit(width) {

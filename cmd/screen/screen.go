@@ -33,7 +33,7 @@ type Terminal struct {
 	Environ []string
 }
 
-// Window is the window of a page that is shown.
+// Window is a running page's handle to the terminal and the event loop.
 type Window struct {
 	ctx      context.Context
 	program  *tea.Program
@@ -41,13 +41,13 @@ type Window struct {
 	page     Page
 	width    int
 	height   int
-	commands []tea.Cmd // to run after the present method of the page
+	commands []tea.Cmd // run after the current Page method returns
 
 	mu      sync.Mutex
 	failure *Panic
 }
 
-// Panic is a panic of a page, which [Run] raises again once the terminal is restored.
+// Panic wraps a panic in a page. [Run] re-raises it after restoring the terminal.
 type Panic struct {
 	Value any
 	stack []byte
@@ -58,14 +58,14 @@ func (p *Panic) Error() string { return fmt.Sprint(p.Value) }
 // Stack is where the panic happened.
 func (p *Panic) Stack() []byte { return p.stack }
 
-// Run shows the page that start makes until it calls [Window.Close] or ctx ends. It waits for what
-// the page does in the background, whose context ends then.
+// Run displays the page returned by start until the page calls [Window.Close] or ctx is done. It then cancels
+// the page's background tasks and waits for them.
 func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w := &Window{ctx: ctx}
 	w.program = tea.NewProgram(model{w}, tea.WithContext(ctx), tea.WithInput(t.In), tea.WithOutput(t.Out),
-		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler()) // the caller turns signals into the end of ctx
+		tea.WithEnvironment(withBooleanNoColor(t.Environ)), tea.WithoutSignalHandler()) // the caller cancels ctx on signals
 	w.callRecovering(func() { w.page = start(w) })
 	var err error
 	if w.failure == nil {
@@ -83,7 +83,8 @@ func Run(ctx context.Context, t Terminal, start func(*Window) Page) error {
 	return err
 }
 
-// withBooleanNoColor gives NO_COLOR a value that the library understands: it takes "yes" for false.
+// withBooleanNoColor normalizes any non-empty NO_COLOR to "1", because bubbletea treats values such as "yes"
+// as false.
 func withBooleanNoColor(environ []string) []string {
 	environ = slices.Clone(environ)
 	for i, variable := range environ {
@@ -94,10 +95,10 @@ func withBooleanNoColor(environ []string) []string {
 	return environ
 }
 
-// Do runs f in the background, with a context that ends with the window. The callback that f returns may
-// change the page, and may be nil.
+// Do runs f in a goroutine, with a context that is cancelled when the window closes. If f returns a non-nil
+// callback, it runs on the event loop and may modify the page.
 func (w *Window) Do(f func(ctx context.Context) func()) {
-	w.tasks.Go(func() { // ends with f, which obeys the context
+	w.tasks.Go(func() { // f must return once the context is done
 		w.callRecovering(func() {
 			if then := f(w.ctx); then != nil {
 				w.program.Send(result(then))
@@ -106,8 +107,8 @@ func (w *Window) Do(f func(ctx context.Context) func()) {
 	})
 }
 
-// Update is for the function that [Window.Do] runs: it calls f as a method of the page and returns
-// when that is done, or false if the window was closed before.
+// Update runs f on the event loop and waits for it. It returns false if the window closed before f ran. Call
+// it only from a background task, such as one started by [Window.Do].
 func (w *Window) Update(f func()) bool {
 	var once sync.Once
 	done := make(chan struct{})
@@ -127,7 +128,7 @@ func (w *Window) Update(f func()) bool {
 	}
 }
 
-// Lend restores the terminal, runs f, shows the page again and calls then.
+// Lend suspends the page and gives the terminal to f. Afterwards it redraws the page and calls then.
 func (w *Window) Lend(f func(ctx context.Context), then func()) {
 	run := terminalTask(func() { w.callRecovering(func() { f(w.ctx) }) })
 	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return result(then) }))
@@ -136,10 +137,11 @@ func (w *Window) Lend(f func(ctx context.Context), then func()) {
 // Copy puts text on the clipboard, if the terminal permits that.
 func (w *Window) Copy(text string) { w.commands = append(w.commands, tea.SetClipboard(text)) }
 
-// Close ends [Run] after the present method of the page.
+// Close makes [Run] return once the current Page method has returned.
 func (w *Window) Close() { w.commands = append(w.commands, tea.Quit) }
 
-// callRecovering calls f. A panic ends the page, with the terminal restored.
+// callRecovering calls f. If f panics, it records the panic and quits the event loop, so that the terminal is
+// restored.
 func (w *Window) callRecovering(f func()) {
 	defer func() {
 		value := recover()
@@ -150,16 +152,16 @@ func (w *Window) callRecovering(f func()) {
 		defer w.mu.Unlock()
 		if w.failure == nil {
 			w.failure = &Panic{value, debug.Stack()}
-			go w.program.Quit() // ends when the page takes it, or has ended
+			go w.program.Quit() // Quit blocks until the event loop receives it or exits
 		}
 	}()
 	f()
 }
 
-// result is what a task brings back to the page.
+// callbackMsg is a function to run on the event loop.
 type result func()
 
-// terminalTask is a function that has the terminal for itself.
+// terminalTask is a function that runs with exclusive use of the terminal.
 type terminalTask func()
 
 func (f terminalTask) Run() error {

@@ -7,8 +7,7 @@ import (
 
 var bars = []rune("▁▂▃▄▅▆▇█")
 
-// Sparkline draws the last values, one to a column. The highest of them takes the whole height, and
-// what is not a number leaves a gap.
+// Sparkline draws the last width values, one per column, scaled to the largest of them. NaN leaves a gap.
 func Sparkline(values []float64, width int) string {
 	values = values[max(0, len(values)-max(0, width)):]
 	highest := 0.0

@@ -8,13 +8,13 @@ import (
 // Column is a column of a [Table].
 type Column[T any] struct {
 	Name    string
-	Width   int // if the last column has text, it takes what is left
+	Width   int // a final non-numeric column expands to the remaining width
 	Number  bool
 	Cell    func(T) Span
-	Compare func(a, b T) int // orders the rows by this column, the first on top
+	Compare func(a, b T) int // the sort order for this column
 }
 
-// Table is a list that the user can sort and scroll. Columns that find no room are left out.
+// Table is a sortable, scrollable table. Columns that do not fit are omitted.
 type Table[T any] struct {
 	Columns []Column[T]
 	By      int // the column that orders the rows
@@ -23,7 +23,7 @@ type Table[T any] struct {
 	height  int
 }
 
-// Key handles a key, and returns false if it means nothing here.
+// Key handles a key press and reports whether the key is bound.
 func (t *Table[T]) Key(key string) bool {
 	switch key {
 	case "s":

@@ -24,10 +24,10 @@ type client struct {
 	history []string
 	exited  bool
 
-	sessions *target.Sessions // with the server of the last connect
+	sessions *target.Sessions // opens sessions with the most recently specified server
 	conn     *ops.Conn        // nil while there is no session
 	session  context.Context
-	end      context.CancelFunc // ends what belongs to the session
+	end      context.CancelFunc // cancels the session's watches and goroutines
 	watches  map[string][]watch // by path
 
 	mu     sync.Mutex // guards out and events
@@ -36,7 +36,7 @@ type client struct {
 	wg     sync.WaitGroup
 }
 
-// status is the exit status of a failed command.
+// exitError is a failed command's exit code and message.
 type status struct {
 	code int
 	text string
@@ -98,7 +98,7 @@ func (c *client) state() string {
 func (c *client) run(ctx context.Context, line []string) int {
 	defer c.flush()
 	if len(line) == 0 {
-		line = []string{" "} // which is no command either
+		line = []string{" "} // reported as an unknown command
 	}
 	known, ok := commands()[line[0]]
 	if !ok {
@@ -157,7 +157,8 @@ func (c *client) connect(ctx context.Context, server string) (err error) {
 	return nil
 }
 
-// config returns the settings of the line, with those of zkCli.sh's options and of Java over them.
+// config returns zooctl's connection settings, overridden by the zkCli.sh options and the Java client
+// settings.
 func (c *client) config(ctx context.Context) (ops.Config, error) {
 	cfg, err := c.a.DialConfig(ctx, 0)
 	if err != nil {
@@ -172,20 +173,20 @@ func (c *client) config(ctx context.Context) (ops.Config, error) {
 	return cfg, err
 }
 
-// disconnect ends the session, if there is one.
+// disconnect closes the session, if there is one.
 func (c *client) disconnect() {
 	if c.conn == nil {
 		return
 	}
 	c.end()
-	_ = c.conn.Close() // the session ends either way
+	_ = c.conn.Close() // if Close fails, the session expires
 	c.wg.Wait()
 	c.conn = nil
 	clear(c.watches)
 	c.event("Closed", "None", "null")
 }
 
-// close ends the program. Unlike a session that is closed by a command, this one is not reported.
+// close disconnects on exit. Unlike the close command, it prints no Closed event.
 func (c *client) close() {
 	c.mu.Lock()
 	c.events = false
@@ -194,7 +195,7 @@ func (c *client) close() {
 	c.flush()
 }
 
-// follow reports when the connection is lost and found again.
+// follow prints an event for each disconnection, reconnection and session expiry.
 func (c *client) follow(ctx context.Context, conn *ops.Conn) {
 	connected := true
 	for {
@@ -222,7 +223,7 @@ func (c *client) event(state, kind, path string) {
 	defer c.mu.Unlock()
 	if c.events {
 		fmt.Fprintf(c.out, "\nWATCHER::\n\nWatchedEvent state:%s type:%s path:%s\n", state, kind, c.escapeForTerminal(path))
-		_ = c.out.Flush() // the reader is gone
+		_ = c.out.Flush() // stdout may be closed
 	}
 }
 
@@ -235,7 +236,7 @@ func (c *client) printf(format string, args ...any) {
 func (c *client) flush() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	_ = c.out.Flush() // the reader is gone
+	_ = c.out.Flush() // stdout may be closed
 }
 
 // escapeForTerminal escapes text from the ensemble for a terminal.
@@ -254,7 +255,7 @@ func (c *client) usage() {
 	}
 }
 
-// number reads the value of a flag.
+// number parses a flag's integer value, which defaults to -1.
 func (c call) number(flag byte, bits int) (int64, error) {
 	n, err := strconv.ParseInt(cmp.Or(c.flags[flag], "-1"), 10, bits)
 	if err != nil {

@@ -1,6 +1,7 @@
-// Package zkcli is the client program of Apache ZooKeeper's distribution, zkCli.sh, for scripts that
-// read what it prints: the same flags and commands, the same lines on stdout, the same status. The
-// commands that zooctl has for people are in the other packages.
+// Package zkcli is a drop-in replacement for Apache ZooKeeper's zkCli.sh, for scripts that parse its output.
+// It has the same flags, commands, stdout and exit codes. zooctl's native commands are in the other packages.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package zkcli
 
 import (
@@ -34,7 +35,7 @@ Exit codes:
 		Example: `  zooctl zkcli -server zk1:2181 ls /
   zooctl zkcli -server zk1:2181 < commands.txt`,
 		Hidden:             true,
-		DisableFlagParsing: true, // they have one dash
+		DisableFlagParsing: true, // zkCli.sh's long flags have a single dash
 		Annotations:        spec.Reads(spec.Word.ZeroOrMore(), spec.Exits(exit.No, exit.NoProgram)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, err := parseOptions(args)

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// command is a command of zkCli.sh, with what it does here.
+// command pairs a zkCli.sh command's syntax with its implementation.
 type command struct {
 	zkcompat.ZkCliCommand
 
@@ -23,7 +23,7 @@ type command struct {
 
 type action func(ctx context.Context, c *client, line call) error
 
-// onPath returns run with a check of the path that is its first argument.
+// onPath wraps run so that its first argument is validated as a path.
 func onPath(run action) action {
 	return func(ctx context.Context, c *client, line call) error {
 		if err := checkPath(line.args[0]); err != nil {
@@ -33,7 +33,7 @@ func onPath(run action) action {
 	}
 }
 
-// runThroughGate runs the command, and takes one that writes through the gate.
+// runWithSafeguards runs the command, applying the read-only and protected-context safeguards if it writes.
 func (known command) runThroughGate(ctx context.Context, c *client, line call) error {
 	if !known.writes {
 		return known.run(ctx, c, line)
@@ -94,7 +94,7 @@ func connect(ctx context.Context, c *client, line call) error {
 	return c.connect(ctx, server)
 }
 
-// history lists the last lines, with this one.
+// history prints the most recent lines, including the current one.
 func history(_ context.Context, c *client, _ call) error {
 	const most = 11
 	for i := max(0, len(c.history)-most); i < len(c.history); i++ {

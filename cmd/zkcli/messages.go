@@ -23,7 +23,7 @@ var messages = []struct {
 	{ops.ErrBadArguments, "Arguments are not valid : "},
 }
 
-// explain says why a command has failed.
+// explain returns zkCli.sh's message for err.
 func explain(err error) string {
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok {
@@ -32,7 +32,7 @@ func explain(err error) string {
 	for _, m := range messages {
 		switch {
 		case !errors.Is(err, m.err):
-		case bad.Op == "connect": // the reason tells a failed login from an ACL
+		case bad.Op == "connect": // include the cause, to distinguish a failed login from an ACL denial
 			return m.text + bad.Path + ": " + bad.Err.Error()
 		default:
 			return m.text + bad.Path
@@ -44,7 +44,7 @@ func explain(err error) string {
 	return err.Error()
 }
 
-// checkPath is the check of ops, for operations that leave it to the server.
+// checkPath validates path on the client, for operations that would otherwise leave that to the server.
 func checkPath(path string) error {
 	if err := ops.CheckPath(path); err != nil {
 		return failed("%s: %v", path, err)

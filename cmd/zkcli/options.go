@@ -11,10 +11,10 @@ import (
 // options are the flags of the program.
 type options struct {
 	server     string
-	timeout    time.Duration // of the session
-	wait       bool          // for servers that are starting
-	properties []string      // files with settings of the client
-	command    []string      // or none, to read lines
+	timeout    time.Duration // session timeout
+	wait       bool          // wait for servers that are still starting
+	properties []string      // client properties files
+	command    []string      // if empty, commands are read from stdin
 }
 
 // The flags that name a properties file.
@@ -23,10 +23,10 @@ const (
 	kafkaFlag      = "-zk-tls-config-file"
 )
 
-// parseOptions reads the program's arguments. As in zkCli.sh, flags that are not known are passed over.
+// parseOptions parses the program's arguments. As in zkCli.sh, unknown single-dash flags are ignored.
 func parseOptions(args []string) (options, error) {
 	o := options{server: "localhost:2181", timeout: 30 * time.Second}
-	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka takes it anywhere
+	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka accepts it in any position
 		o.properties = []string{args[i+1]}
 		args = slices.Concat(args[:i], args[i+2:])
 	}
@@ -57,7 +57,7 @@ func parseOptions(args []string) (options, error) {
 			if strings.HasPrefix(flag, "--") {
 				return o, fmt.Errorf("flag %s is none of zkCli.sh", name)
 			}
-			if name == propertiesFlag || name == kafkaFlag { // to pass over it would drop TLS
+			if name == propertiesFlag || name == kafkaFlag { // ignoring it would silently disable TLS
 				return o, fmt.Errorf("flag %s takes its file as the next argument", name)
 			}
 			if strings.HasPrefix(name, "-Dzookeeper.") || strings.HasPrefix(name, "-Djava.security.") {
@@ -72,7 +72,8 @@ func parseOptions(args []string) (options, error) {
 	return o, nil
 }
 
-// words splits a line. A quote counts at the beginning of a word only, and nothing escapes one.
+// splitWords splits a line into words. Quotes are recognized only at the start of a word and cannot be
+// escaped.
 func words(line string) []string {
 	var all []string
 	for {
@@ -84,7 +85,7 @@ func words(line string) []string {
 		if quote := line[0]; quote == '"' || quote == '\'' {
 			at := strings.IndexByte(line[1:], quote)
 			if at < 0 {
-				line = line[1:] // a quote without its other half is left out
+				line = line[1:] // drop an unmatched quote
 				continue
 			}
 			all, line = append(all, line[1:at+1]), line[at+2:]
@@ -110,8 +111,8 @@ func (c call) has(flag byte) bool {
 	return ok
 }
 
-// parse parses the arguments of a command. spec has the letters of its flags; a letter before a colon takes a
-// value. long are the flags that are a word, whose values add up to a list.
+// parse parses a command's arguments. spec lists its short flags in getopt syntax. long lists its single-dash
+// long flags, whose repeated values are joined with commas.
 func parse(spec string, long, words []string) (call, error) {
 	c := call{flags: make(map[byte]string)}
 	for i := 0; i < len(words); i++ {

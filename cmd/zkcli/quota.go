@@ -47,7 +47,7 @@ func setQuota(ctx context.Context, c *client, line call) error {
 	if err := c.conn.SetQuota(ctx, q); err != nil {
 		return err
 	}
-	q, _, err = c.quota(ctx, path) // the servers have begun to count
+	q, _, err = c.quota(ctx, path) // reread to get the current usage
 	if err != nil {
 		return err
 	}

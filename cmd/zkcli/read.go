@@ -57,7 +57,7 @@ func ls(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-// printBelow prints all children of a znode, and then what is below each.
+// printBelow prints a znode's children and then recurses into each.
 func (c *client) printBelow(e *ops.Entry) {
 	e.Children = slices.DeleteFunc(e.Children, func(child *ops.Entry) bool { return recipelayout.IsKeeper(child.Path) })
 	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return byUnit(x.Name, y.Name) })
@@ -122,7 +122,7 @@ func get(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-// hexDump shows 16 bytes on a line, in a frame.
+// hexDump formats data as a bordered table with 16 bytes per row.
 func hexDump(data []byte) string {
 	if len(data) == 0 {
 		return ""
@@ -148,7 +148,7 @@ func hexDump(data []byte) string {
 
 func stat(ctx context.Context, c *client, line call) error {
 	path := line.args[0]
-	if line.has('w') { // also if there is no such znode
+	if line.has('w') { // set the watch even if the znode does not exist
 		_, _, events, err := c.conn.ExistsW(ctx, path)
 		if err != nil {
 			return err

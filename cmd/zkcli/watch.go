@@ -10,17 +10,18 @@ import (
 
 // watch is an active watch.
 type watch struct {
-	kind byte            // as removewatches names it: c, d, p or r
-	ctx  context.Context // ends with the watch
+	kind byte            // the matching removewatches flag: c, d, p or r
+	ctx  context.Context // done once the watch has finished or was removed
 	stop context.CancelFunc
 }
 
 func (w watch) isOver() bool { return w.ctx.Err() != nil }
 
-// kinds are the names of events.
+// eventNames maps event types to their Java names.
 var kinds = map[string]string{"created": "NodeCreated", "deleted": "NodeDeleted", "changed": "NodeDataChanged", "children": "NodeChildrenChanged"}
 
-// await prints the event of a watch, if there is one.
+// printOnEvent registers a one-shot watch and prints its event in the background. It does nothing if events
+// is nil.
 func (c *client) await(path string, kind byte, events <-chan ops.Event) {
 	if events == nil {
 		return
@@ -46,7 +47,7 @@ func (c *client) watch(path string, kind byte) watch {
 	return w
 }
 
-// addWatch reports all changes of a znode, or of its subtree. It takes a session of its own.
+// addWatch prints all changes of a znode or its subtree, using a separate session.
 func addWatch(ctx context.Context, c *client, line call) error {
 	path, kind := line.args[0], byte('r')
 	switch strings.ToUpper(line.flags['m']) {
@@ -63,7 +64,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	if err != nil {
 		return err
 	}
-	tail, err := conn.Tail(context.WithoutCancel(ctx), []string{path}, kind == 'r') // it ends with the session
+	tail, err := conn.Tail(context.WithoutCancel(ctx), []string{path}, kind == 'r') // stopped by closing the session
 	if err != nil {
 		_ = conn.Close() // the session is unused
 		return err
@@ -97,7 +98,7 @@ func (c *client) changes(n ops.Notice) {
 	}
 }
 
-// removed are the names of the events that tell of the end of a watch.
+// removalEvents maps each watch kind to the event printed when it is removed.
 var removed = map[byte]string{'c': "ChildWatchRemoved", 'd': "DataWatchRemoved", 'p': "PersistentWatchRemoved", 'r': "PersistentWatchRemoved"}
 
 func removeWatches(_ context.Context, c *client, line call) error {

@@ -28,7 +28,7 @@ func create(ctx context.Context, c *client, line call) error {
 		return failed("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
 	case len(line.args) > 2:
 		if o.ACL = c.parseACL(line.args[2]); o.ACL == nil {
-			o.ACL = []wire.ACL{} // which the servers refuse
+			o.ACL = []wire.ACL{} // the server rejects an empty ACL
 		}
 	}
 	path, check := line.args[0], line.args[0]
@@ -42,7 +42,7 @@ func create(ctx context.Context, c *client, line call) error {
 	if len(line.args) > 1 {
 		data = []byte(line.args[1])
 	}
-	if g, err := c.a.LineGate(); err == nil && o.ACL != nil { // WriteUnsaved has just had that gate
+	if g, err := c.a.LineGate(); err == nil && o.ACL != nil { // WriteUnsaved has already reported any error from LineGate
 		g.WarnOfNewACL(ctx, c.conn, path, o.ACL)
 	}
 	path, err := c.conn.Create(ctx, path, data, o)
@@ -80,7 +80,7 @@ func remove(ctx context.Context, c *client, line call) error {
 	return err
 }
 
-// removeAll deletes a subtree. The size of a transaction, which -b gives, is ops' own choice.
+// removeAll deletes a subtree. It ignores -b, because ops chooses the batch size.
 func removeAll(ctx context.Context, c *client, line call) error {
 	_, err := c.conn.Remove(ctx, line.args[0], ops.RemoveOptions{Recursive: true})
 	return err

@@ -1,5 +1,5 @@
-// Command zooctl works with Apache ZooKeeper: znodes, locks and local
-// ensembles from the command line, from a shell of its own and from bash.
+// Command zooctl is a command-line tool and interactive shell for Apache ZooKeeper. It manages znodes,
+// distributed locks and local ensembles.
 package main
 
 import (

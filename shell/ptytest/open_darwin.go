@@ -6,7 +6,7 @@ import (
 	"github.com/creack/pty"
 )
 
-// countUnread is FIONREAD, the request for the number of unread bytes.
+// countUnread is FIONREAD, the ioctl that returns the number of unread bytes.
 const countUnread = 0x4004667f
 
 // open returns both ends of a new terminal.

@@ -7,11 +7,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// countUnread is the request for the number of unread bytes.
+// countUnread is the ioctl that returns the number of unread bytes.
 const countUnread = unix.TIOCINQ
 
-// open returns both ends of a new terminal. Package pty passes the address for the terminal's number through
-// Go calls as an integer. If the stack moves meanwhile, it opens /dev/pts/0, the terminal of another test.
+// open returns both ends of a new pseudo-terminal. It avoids pty.Open, which passes a pointer to the terminal
+// number as a uintptr. If the stack moves during that call, the number stays 0, and pty.Open opens
+// /dev/pts/0, which belongs to another test.
 func open() (master, tty *os.File, err error) {
 	if master, err = os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
 		return nil, nil, err

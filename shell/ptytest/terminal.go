@@ -1,7 +1,10 @@
 //go:build linux || darwin
 
-// Package ptytest runs programs on a pseudo-terminal for tests that type and check the output. It records the
-// written bytes, and does not emulate a screen.
+// Package ptytest runs programs on a pseudo-terminal for tests. [Start] launches a program, [Terminal.Send]
+// types input, and [Terminal.Expect] waits for output. The package records raw bytes and does not emulate a
+// screen.
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package ptytest
 
 import (
@@ -33,7 +36,7 @@ type Terminal struct {
 
 	t           testing.TB
 	master, tty *os.File
-	fd          int // of the master
+	fd          int // master's file descriptor
 	before      *term.State
 
 	mu   sync.Mutex
@@ -41,20 +44,21 @@ type Terminal struct {
 	done chan struct{}
 }
 
-// Start starts a program on a terminal of 24 rows and 80 columns. The program ends with the test.
+// Start runs cmd on a terminal of 24 rows and 80 columns. The program is killed when the test finishes.
 func Start(t testing.TB, cmd *exec.Cmd) *Terminal {
 	t.Helper()
 	return StartSized(t, cmd, 24, 80)
 }
 
-// StartSized is [Start] with another size of the terminal.
+// StartSized is like [Start] with the given terminal size.
 func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	t.Helper()
 	master, tty, err := open()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Fd makes a file block, and then it cannot be closed during a read. So the descriptor is duplicated.
+	// Fd puts a file into blocking mode, in which Close cannot interrupt a read. Use a non-blocking duplicate
+	// instead.
 	fd, err := unix.FcntlInt(master.Fd(), unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +79,7 @@ func StartSized(t testing.TB, cmd *exec.Cmd, rows, columns uint16) *Terminal {
 	}
 	go k.read() // until the terminal is closed
 	t.Cleanup(func() {
-		_ = cmd.Process.Kill() // it has usually ended
+		_ = cmd.Process.Kill() // it has usually exited already
 		_ = cmd.Wait()
 		k.Close()
 		<-k.done
@@ -97,7 +101,7 @@ func (k *Terminal) read() {
 	}
 }
 
-// Close closes the window.
+// Close closes the pseudo-terminal, as if its window were closed.
 func (k *Terminal) Close() {
 	_ = k.tty.Close()
 	_ = k.master.Close()
@@ -119,12 +123,12 @@ func (k *Terminal) Send(text string) {
 	}
 }
 
-// Answer types a terminal's automatic answer. Unlike [Terminal.Send] it ignores errors, since the program may
-// have ended.
+// Answer sends the terminal's reply to a query. Unlike [Terminal.Send] it ignores errors, since the program
+// may have exited.
 func (k *Terminal) Answer(text string) { _, _ = io.WriteString(k.master, text) }
 
-// Expect waits until text is in the output, and discards the output up to its end. Colours may interrupt a text
-// that has none itself.
+// Expect waits until text appears in the output, and discards the output through the match. Colour sequences
+// in the output are ignored unless text contains an escape character.
 func (k *Terminal) Expect(text string) {
 	k.t.Helper()
 	k.Until("output of "+text, func() bool {
@@ -186,13 +190,13 @@ func (k *Terminal) Note() {
 	}
 }
 
-// Ends waits for the end of the program and returns its status like a shell, 128+n after signal n. If the
-// terminal is open, it must have the settings that Note has saved.
+// Ends waits for the program to exit and returns its exit code, or 128+n after signal n. If the terminal is
+// still open, Ends also checks that it has the settings saved by [Terminal.Note].
 func (k *Terminal) Ends() int {
 	k.t.Helper()
 	timer := time.AfterFunc(waitTimeout, func() { _ = k.Cmd.Process.Kill() })
 	defer timer.Stop()
-	_ = k.Cmd.Wait() // its status tells
+	_ = k.Cmd.Wait() // the exit code is returned below
 	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.before) {
 		k.t.Errorf("the terminal is not as it was:\n%+v\n%+v", k.before, after)
 	}

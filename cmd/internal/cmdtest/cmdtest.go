@@ -1,5 +1,5 @@
-// Package cmdtest has what the tests of all groups of commands share. The test program itself is zooctl, so a
-// package that uses it has
+// Package cmdtest provides helpers for testing commands. The test binary doubles as zooctl, so a package that
+// uses cmdtest must declare:
 //
 //	func TestMain(m *testing.M) { scripttest.Main(m) }
 //	func TestScript(t *testing.T) { cmdtest.Scripts(t) }
@@ -19,7 +19,8 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Env is the environment in which the test program is zooctl, with a home and no ensemble.
+// Env returns an environment that makes the test binary act as zooctl, with the given home directory and no
+// ensemble.
 func Env(home string) []string {
 	env := os.Environ()
 	if runtime.GOOS == "windows" {
@@ -28,15 +29,16 @@ func Env(home string) []string {
 	return append(env, "HOME="+home, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_SERVERS=", "TERM=xterm", "ZOOCTL_TEST_MAIN=yes", "GORACE=atexit_sleep_ms=0")
 }
 
-// Command is zooctl with a home.
+// Command returns a command that runs zooctl with the given home directory.
 func Command(home string, args ...string) *exec.Cmd {
-	self, _ := os.Executable() // without it the command does not start
+	self, _ := os.Executable() // on error, starting the command fails
 	cmd := exec.Command(self, args...)
 	cmd.Env = Env(home)
 	return cmd
 }
 
-// InContext is a line of sh in which $0 is zooctl, on what the context describes.
+// InContext returns a command that runs the sh script text with zooctl as $0. context is the YAML definition
+// of the context to use, which is named prod.
 func InContext(t *testing.T, context, text string) *exec.Cmd {
 	t.Helper()
 	home := t.TempDir()
@@ -46,7 +48,7 @@ func InContext(t *testing.T, context, text string) *exec.Cmd {
 	return cmd
 }
 
-// WriteFile makes a file and its folder.
+// WriteFile writes a file, creating its parent directories.
 func WriteFile(t *testing.T, file, text string) {
 	t.Helper()
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
@@ -65,7 +67,7 @@ func FileExists(file string) func() bool {
 	}
 }
 
-// FreePorts returns ports that no other test gets, also while their servers are down.
+// FreePorts reserves n ports. No other test gets them, even while nothing listens on them.
 func FreePorts(t *testing.T, n int) (all []int) {
 	t.Helper()
 	for range n {
@@ -98,7 +100,7 @@ func Hold(t *testing.T, c *ops.Conn, path string) *recipes.Held {
 	return h
 }
 
-// Release frees a lock.
+// Release releases a lock.
 func Release(t *testing.T, h *recipes.Held) {
 	t.Helper()
 	if err := h.Release(t.Context()); err != nil {

@@ -14,14 +14,14 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// Process is a run of zooctl on some servers.
+// Process is a zooctl process started by a test.
 type Process struct {
 	*exec.Cmd
 	t   *testing.T
-	out string // the file that both of its outputs go to
+	out string // the file that receives stdout and stderr
 }
 
-// Start starts zooctl with a home of its own. It ends with the test at the latest.
+// Start starts zooctl with a temporary home directory. The process is killed when the test finishes.
 func Start(t *testing.T, servers string, args ...string) *Process {
 	t.Helper()
 	p := &Process{Cmd: Command(t.TempDir(), args...), t: t, out: filepath.Join(t.TempDir(), "out")}
@@ -29,13 +29,13 @@ func Start(t *testing.T, servers string, args ...string) *Process {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer out.Close() // zooctl has it
+	defer out.Close() // the child has its own descriptor
 	p.Env = append(p.Env, "ZOOCTL_SERVERS="+servers)
 	p.Stdout, p.Stderr = out, out
 	if err := p.Cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { // it has ended, as a rule
+	t.Cleanup(func() { // usually the process has already exited
 		_ = p.Process.Kill()
 		_ = p.Wait()
 		if t.Failed() {
@@ -45,7 +45,7 @@ func Start(t *testing.T, servers string, args ...string) *Process {
 	return p
 }
 
-// Run runs zooctl to its end with a status, and returns what it has written.
+// Run runs zooctl, checks that it exits with status, and returns its combined output.
 func Run(t *testing.T, status int, servers string, args ...string) string {
 	t.Helper()
 	p := Start(t, servers, args...)
@@ -53,7 +53,7 @@ func Run(t *testing.T, status int, servers string, args ...string) string {
 	return p.Said()
 }
 
-// Said is what it has written so far.
+// OutputSoFar returns the combined stdout and stderr written so far.
 func (p *Process) Said() string {
 	b, err := os.ReadFile(p.out)
 	if err != nil {
@@ -62,12 +62,12 @@ func (p *Process) Said() string {
 	return string(b)
 }
 
-// Ends waits for the end of zooctl with a status.
+// ExpectExit waits for the process to exit and checks its exit code.
 func (p *Process) Ends(status int) {
 	p.t.Helper()
 	late := time.AfterFunc(clustertest.Patience, func() { _ = p.Process.Kill() })
 	defer late.Stop()
-	_ = p.Wait() // its status tells
+	_ = p.Wait() // the exit code is checked below
 	if got := ptytest.Status(p.ProcessState); got != status {
 		p.t.Errorf("%q: status %d (%v), want %d", p.Args[1:], got, p.ProcessState, status)
 	}

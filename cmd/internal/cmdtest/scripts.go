@@ -11,8 +11,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
 
-// Scripts runs every script in the package's testdata/script twice: with zooctl as the command line, and with each
-// zooctl line sent through the shell. The two must not differ. ZOOCTL_TEST_VIA=cli or shell selects one of them.
+// Scripts runs every script in the package's testdata/script twice: once invoking zooctl directly, and once
+// sending each zooctl command through its shell. Both modes must behave the same. ZOOCTL_TEST_VIA=cli or
+// shell selects one mode.
 func Scripts(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob("testdata/script/*.txtar")
@@ -25,7 +26,7 @@ func Scripts(t *testing.T) {
 			continue
 		}
 		t.Run(mode, func(t *testing.T) {
-			if !*update { // both would write the same files
+			if !*update { // with -update, both modes write the same files
 				t.Parallel()
 			}
 			ensemble.Run(t, mode, *update, scripts)

@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// Window is zooctl on a terminal.
+// Window is a zooctl process running on a pseudo-terminal.
 type Window struct {
 	*ptytest.Terminal
-	Home string // also its temporary folder, where it must leave no files
+	Home string // also its TMPDIR, where it must leave no temporary files
 	t    *testing.T
 }
 
@@ -33,7 +33,8 @@ func Open(t *testing.T, args ...string) Window {
 	return Window{ptytest.Start(t, cmd), home, t}
 }
 
-// EndsClean waits for the end of zooctl with a status, and of everything that it started.
+// ExpectCleanExit waits for zooctl to exit with status, and checks that it leaves no processes or temporary
+// files behind.
 func (w Window) EndsClean(status int) {
 	w.t.Helper()
 	if got := w.Ends(); got != status {
@@ -47,16 +48,16 @@ func (w Window) EndsClean(status int) {
 	})
 }
 
-// Processes are those that zooctl has started, and their descendants: they have its environment.
+// Processes returns zooctl and its descendants, identified by their inherited environment.
 func (w Window) Processes() []testproc.Process { return testproc.WithEnvironment("TMPDIR=" + w.Home) }
 
-// Bash is bash as people type into it, with $zooctl.
+// Bash starts an interactive bash on a pseudo-terminal, with the path of zooctl in $zooctl.
 func Bash(t *testing.T, servers string) *ptytest.Terminal {
 	t.Helper()
 	cmd := exec.Command("bash", "--norc", "--noprofile", "-i")
 	cmd.Env = append(Env(t.TempDir()), "zooctl="+os.Args[0], "PS1=ready> ", "ZOOCTL_SERVERS="+servers, "TERM=dumb")
 	interrupts := make(chan os.Signal, 1)
-	signal.Notify(interrupts, os.Interrupt) // tests that run in the background ignore them, and so would bash
+	signal.Notify(interrupts, os.Interrupt) // a backgrounded test run ignores SIGINT, and bash would inherit that
 	t.Cleanup(func() { signal.Stop(interrupts) })
 	w := ptytest.Start(t, cmd)
 	w.Expect("ready> ")

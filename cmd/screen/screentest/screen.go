@@ -1,6 +1,9 @@
 //go:build linux || darwin
 
 // Package screentest runs a full-screen program in a terminal emulator, so that tests can check the screen.
+// See [Start].
+//
+// This package is an implementation detail of zooctl and is not meant for other programs.
 package screentest
 
 import (
@@ -18,7 +21,7 @@ import (
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
 
-// Screen is a terminal, what it shows, and the program on it.
+// Screen is an emulated terminal with a program running on it.
 type Screen struct {
 	*ptytest.Terminal
 	t      testing.TB
@@ -27,12 +30,12 @@ type Screen struct {
 	answer sync.WaitGroup
 }
 
-// Start starts a program on a terminal of a size.
+// Start runs cmd on an emulated terminal of the given size.
 func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	t.Helper()
 	s := &Screen{t: t, vt: vt.NewSafeEmulator(columns, rows)}
 	s.Terminal = ptytest.StartSized(t, cmd, uint16(rows), uint16(columns))
-	s.answer.Go(func() { // ends with the emulator; forwards its replies to terminal queries
+	s.answer.Go(func() { // forwards the emulator's replies to terminal queries until it is closed
 		b := make([]byte, 256)
 		for {
 			n, err := s.vt.Read(b)
@@ -52,7 +55,7 @@ func Start(t testing.TB, cmd *exec.Cmd, columns, rows int) *Screen {
 	return s
 }
 
-// Text is what the screen shows, without blanks at the ends of its lines.
+// Text returns the screen contents without trailing spaces.
 func (s *Screen) Text() string {
 	seen := s.Seen()
 	_, _ = s.vt.Write([]byte(seen[s.shown:])) // it cannot fail
@@ -111,7 +114,7 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 
 var moments = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d|0x[0-9a-f]+|127\.0\.0\.1:\d+`)
 
-// maskVolatile replaces times, transactions and ports.
+// maskVolatile masks timestamps, hexadecimal IDs and local addresses.
 func maskVolatile(text string) string {
 	return moments.ReplaceAllStringFunc(text, func(m string) string {
 		if strings.HasPrefix(m, "0x") {

@@ -1,4 +1,4 @@
-// Package nearest finds the name or the znode that a typing mistake stands for.
+// Package nearest finds "did you mean" suggestions for misspelled names and znode paths.
 package nearest
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// A hint is worth only a little of the user's and the server's time.
+// These limits keep the search for a suggestion cheap for both the user and the server.
 const (
 	timeout     = time.Second
 	maxChildren = 1000
@@ -18,7 +18,7 @@ const (
 	maxLength   = 100
 )
 
-// Name returns the name that a word is most likely a typing mistake of, or "".
+// Name returns the element of names closest to word, or "" if none is close enough.
 func Name(word string, names []string) string {
 	typed := []rune(strings.ToLower(word))
 	best := ""
@@ -38,7 +38,8 @@ func Name(word string, names []string) string {
 	return best
 }
 
-// distance counts the insertions, deletions, replacements and swaps that turn x into y.
+// distance returns the edit distance between x and y, counting insertions, deletions, substitutions and
+// adjacent transpositions.
 func distance(x, y []rune) int {
 	var older, last []int
 	for i := range len(x) + 1 {
@@ -60,7 +61,7 @@ func distance(x, y []rune) int {
 	return last[len(y)]
 }
 
-// Path returns an existing path with names like those of path, or "".
+// Path returns an existing path that is spelled similarly to path, or "".
 func Path(ctx context.Context, conn *ops.Conn, path string) string {
 	if ops.CheckPath(path) != nil || strings.Count(path, "/") > maxDepth {
 		return ""
@@ -89,6 +90,6 @@ func child(ctx context.Context, conn *ops.Conn, parent, name string) string {
 	if err != nil || stat.NumChildren == 0 || stat.NumChildren > maxChildren {
 		return ""
 	}
-	names, _, _ := conn.Children(ctx, parent) // without them there is no hint
+	names, _, _ := conn.Children(ctx, parent) // on error, suggest nothing
 	return Name(name, names)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Command returns the line for sh that pages, or "".
+// Command returns the shell command that starts the user's pager, or "" if paging is disabled or unavailable.
 func Command(getenv func(string) string) string {
 	if !hasJobControl || getenv("TERM") == "dumb" {
 		return ""
@@ -31,11 +31,11 @@ func Command(getenv func(string) string) string {
 	return "LESS=${LESS--FX}' -RK' LESSCHARSET=${LESSCHARSET-utf-8}; export LESS LESSCHARSET; " + line
 }
 
-// Screen is where output goes.
+// Screen describes the terminal and the pager to use on it.
 type Screen struct {
 	Out, Err       io.Writer
 	Columns, Rows  int
-	Command        string                 // from [Command]; "" pages nothing
+	Command        string                 // from [Command]; "" disables paging
 	SuspendSignals func() (resume func()) // leaves the signals to the pager
 }
 
@@ -52,7 +52,7 @@ func (s Screen) Show(ctx context.Context, write func(io.Writer) error) error {
 	return cmp.Or(err, p.close())
 }
 
-// pager holds back one window of output, and passes longer output on to a program as it comes.
+// pager buffers up to one screen of output. If there is more, it starts the pager program and streams to it.
 type pager struct {
 	Screen
 
@@ -61,7 +61,7 @@ type pager struct {
 	held  bytes.Buffer
 	pipe  *os.File // nil until the program runs
 	ended chan error
-	quit  bool // the program has ended before the output
+	quit  bool // the program exited before reading all output
 }
 
 func (p *pager) Write(b []byte) (int, error) {
@@ -103,8 +103,8 @@ func (p *pager) start() error {
 	}
 	p.pipe, p.ended = w, make(chan error, 1)
 	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, SuspendSignals: p.SuspendSignals}
-	go func() { // ends with the program, for which close waits
-		_, err := runner.Run(p.ctx, run, nil) // its status says nothing about the answer
+	go func() { // returns when the program exits; close waits for that
+		_, err := runner.Run(p.ctx, run, nil) // the pager's exit code does not affect the command
 		_ = r.Close()
 		p.ended <- err
 	}()

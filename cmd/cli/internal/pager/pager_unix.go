@@ -11,8 +11,8 @@ import (
 
 const hasJobControl = true
 
-// IsForegroundJob reports whether this process leads the terminal's foreground group. A command that
-// was typed does, and one in a script does not.
+// IsForegroundJob reports whether this process leads the terminal's foreground process group. That is true
+// for a command typed at an interactive shell, but not for one in a script.
 func IsForegroundJob(terminal io.Writer) bool {
 	f, ok := terminal.(*os.File)
 	if !ok {

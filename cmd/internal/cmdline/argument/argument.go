@@ -1,5 +1,6 @@
-// Package argument is the grammar of arguments that name znodes and files: /PATH, CONTEXT:/PATH, HOST:PORT/PATH,
-// @FILE and disk:DIR. It refuses what looks like a form that an argument does not take.
+// Package argument parses command arguments that refer to znodes and files: /PATH, CONTEXT:/PATH,
+// HOST:PORT/PATH, @FILE and disk:DIR. It rejects an argument that is evidently written in a form that the
+// command does not accept.
 package argument
 
 import (
@@ -24,21 +25,21 @@ const (
 	copyInstead  hints.Hint = "`zooctl cp FROM TO` copies between ensembles and files"
 )
 
-// Reader reads the arguments of one line.
+// Reader parses the arguments of one invocation.
 type Reader struct {
 	Getenv    func(string) string
 	Dir       string // where relative paths start
-	AfterCd   bool   // a line has changed Dir
-	AtPrompt  bool   // a user has typed the line
-	OnlyReads bool   // the line changes nothing
-	KeepSlash bool   // a final slash has a meaning, as for a sequential znode
+	AfterCd   bool   // an earlier cd has changed Dir
+	AtPrompt  bool   // the command was entered interactively
+	OnlyReads bool   // the command changes nothing
+	KeepSlash bool   // a trailing slash is significant, as for a sequential znode
 }
 
 var otherEnsemble = lazyregexp.New(`^(:|[^/@][^/]*:(?:\d{3,5})?)(/.*)$`)
 
 // CutEnsemble splits CONTEXT:/PATH, HOST:PORT/PATH or :/PATH before the path.
 func CutEnsemble(arg string) (prefix, path string, found bool) {
-	if !strings.Contains(arg, ":") { // most lines need not compile the expression
+	if !strings.Contains(arg, ":") { // usually avoids compiling the regexp
 		return "", arg, false
 	}
 	if m := otherEnsemble().FindStringSubmatch(arg); m != nil {
@@ -65,10 +66,10 @@ func Absolute(dir, arg string) string {
 	return dir
 }
 
-// Znode returns the path in arg, and the context before it if there is one.
+// Znode splits arg into a path and an optional context.
 //
-// HOST:PORT/PATH is a relative path here. Registries name znodes so, and a name must not lead a command out of a
-// read-only context, or its credentials to another host.
+// HOST:PORT/PATH is treated as a relative path. Service registries use such znode names, and a name must not
+// let a command escape a read-only context or send its credentials to another host.
 func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	prefix, path, _ := CutEnsemble(arg)
 	name, named := strings.CutSuffix(prefix, ":")
@@ -82,7 +83,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	switch {
 	case err == nil:
 		return r.withoutFinalSlash(path), target.Ensemble{Context: name}, nil
-	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // a mistyped context does no harm
+	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // for a read, a misspelled context can safely be treated as a path
 		return r.withoutFinalSlash(arg), target.Ensemble{}, nil
 	case name == "":
 		return "", target.Ensemble{}, refuse(arg, "the name of a context is missing", "")
@@ -90,7 +91,8 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + asZnode(arg)}
 }
 
-// checkRelative refuses a relative path that is surely meant as another form.
+// checkRelative rejects a relative path that was clearly meant as a data directory, a local file or a
+// context.
 func (r Reader) checkRelative(arg string) error {
 	dirs, _, onDisk := r.Disk(arg)
 	dir, _, _ := strings.Cut(dirs, ",")
@@ -122,7 +124,8 @@ func refuse(arg, reason, advice string) error {
 
 func asZnode(arg string) string { return "./" + arg + " is the znode of that name" }
 
-// File returns the local file that FILE or @FILE names. In a script, a file whose name begins with "@" goes first.
+// File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"
+// takes precedence.
 func (r Reader) File(arg string) (string, error) {
 	if prefix, _, found := CutEnsemble(arg); found && !exists(prefix) && r.isContext(strings.TrimSuffix(prefix, ":")) {
 		return "", &failure.UsageError{
@@ -143,7 +146,8 @@ func (r Reader) Source(arg string) string {
 	return userdir.ExpandReference(r.Getenv, userdir.Expand(r.Getenv, arg))
 }
 
-// Location decides whether a relative name is a znode or a local folder.
+// Location normalizes a location argument. A bare relative name is a znode at the prompt and a local path
+// elsewhere. In a script that has used cd, it is rejected as ambiguous.
 func (r Reader) Location(arg string) (string, error) {
 	if _, _, ok := r.Disk(arg); ok {
 		return arg, nil
@@ -171,8 +175,8 @@ func (r Reader) Location(arg string) (string, error) {
 	return arg, nil
 }
 
-// withoutFinalSlash removes the slash that Tab adds after a parent. A script that writes keeps it,
-// and is refused: "rm -r /app/$NAME" with an empty NAME must not delete /app.
+// trimTrailingSlash removes the slash that Tab completion adds after a parent. For a write in a script the
+// slash stays, so that the path is rejected: "rm -r /app/$NAME" with an empty NAME must not delete /app.
 func (r Reader) withoutFinalSlash(path string) string {
 	trimmed := strings.TrimSuffix(path, "/")
 	if trimmed == "" || strings.HasSuffix(trimmed, "/") || r.KeepSlash || (!r.AtPrompt && !r.OnlyReads) {
@@ -186,7 +190,8 @@ func (r Reader) isContext(name string) bool {
 	return err == nil
 }
 
-// mayBeContext is also true if the file of contexts is unreadable, so that the user learns of that.
+// mayBeContext is like isContext, but is also true if the context file is unreadable, so that the user sees
+// that error.
 func (r Reader) mayBeContext(name string) bool {
 	_, err := config.Find(r.Getenv).Context(name)
 	return !errors.Is(err, config.ErrNoContext)

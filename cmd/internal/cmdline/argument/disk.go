@@ -15,8 +15,8 @@ const readDisk hints.Hint = "this command reads an ensemble: `zooctl demo --seed
 
 const diskPrefix = "disk:"
 
-// Disk splits disk:DIR[:/PATH]. It reports false for any other argument, also if a context, a host or a
-// local file has that name.
+// Disk splits disk:DIR[:/PATH]. It reports false for any other argument, including one that refers to a
+// context or host named "disk" or to an existing local file.
 func (r Reader) Disk(arg string) (dir, path string, ok bool) {
 	rest, ok := strings.CutPrefix(arg, diskPrefix)
 	if prefix, _, found := CutEnsemble(arg); !ok || (found && !strings.HasSuffix(prefix, ":")) {
@@ -45,13 +45,14 @@ func DiskHint(path string) string {
 		return ""
 	}
 	dir, _, _ := strings.Cut(rest, ":/")
-	if !exists(strings.Split(dir, ",")[0]) { // as the path of a znode, it has lost its "." and ".."
+	if !exists(strings.Split(dir, ",")[0]) { // resolving it as a znode path removed "." and "..", so dir may be wrong
 		return readDisk.With()
 	}
 	return readDisk.With(dir)
 }
 
-// CompleteDisk offers local files after "disk:". It offers no znodes: that would take a replay for each key.
+// CompleteDisk completes local files after "disk:". It does not complete znodes, which would require
+// replaying the transaction log on each key press.
 func (r Reader) CompleteDisk(word string) []string {
 	start := len(diskPrefix)
 	if comma := strings.LastIndexByte(word, ','); comma >= 0 {
@@ -67,7 +68,7 @@ func (r Reader) CompleteMarked(word string) []string { return r.completeLocal(wo
 func (r Reader) completeLocal(word string, start int) []string {
 	folder, stem := filepath.Split(word[start:])
 	local := cmp.Or(userdir.Expand(r.Getenv, folder), ".")
-	entries, _ := os.ReadDir(local) // there is nothing to offer then
+	entries, _ := os.ReadDir(local) // on error, offer nothing
 	var names []string
 	for _, e := range entries {
 		name := e.Name()

@@ -8,9 +8,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
-// CheckGitBash finds a word that Git Bash or MSYS2 has taken for a file, and so rewritten: /app arrives as
-// C:/Program Files/Git/app, /a/b as A:/b, and prod:/app as prod;C:\Program Files\Git\app. Names of files are rewritten
-// rightly. A value that names an existing file may have been typed so, and gets only a warning.
+// CheckGitBash detects an argument that Git Bash or MSYS2 mistook for a file path and converted: /app arrives
+// as C:/Program Files/Git/app, /a/b as A:/b, and prod:/app as prod;C:\Program Files\Git\app.
+//
+// The conversion is correct for file arguments. A plain value that is the path of an existing file may be
+// intentional, so it only gets a warning.
 func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err error) {
 	if r.Getenv("MSYSTEM") == "" || r.Getenv("MSYS_NO_PATHCONV") != "" || r.Getenv("MSYS2_ARG_CONV_EXCL") == "*" {
 		return "", nil
@@ -42,8 +44,9 @@ func (r Reader) CheckGitBash(word string, kind spec.Kind) (warning string, err e
 
 const keepPaths = "set MSYS_NO_PATHCONV=1 (in MSYS2, MSYS2_ARG_CONV_EXCL='*')"
 
-// belowGitBashRoot returns the file below Git Bash's own folder that word names, or "". Git Bash writes that with
-// slashes at the start of a word or after "=", and with backslashes in what it takes for a list.
+// belowGitBashRoot returns the path under Git Bash's installation directory that word contains, or "". Git
+// Bash writes such a path with slashes at the start of a word or after "=", and with backslashes in anything
+// that it treats as a path list.
 func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
 	root := r.gitBashRoot() + "/"
 	if root == "/" {
@@ -63,13 +66,14 @@ func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
 	return "", false
 }
 
-// isInHome reports whether name is in the user's home, which MSYS2 has below its own folder.
+// isInHome reports whether name is in the user's home directory, which MSYS2 places under its installation
+// directory.
 func (r Reader) isInHome(name string) bool {
 	home := forwardLower(r.Getenv("HOME"))
 	return home != "" && strings.HasPrefix(forwardLower(name)+"/", home+"/")
 }
 
-// gitBashRoot returns the folder that Git Bash calls /, or "".
+// gitBashRoot returns the Windows directory that Git Bash maps to /, or "".
 func (r Reader) gitBashRoot() string {
 	for _, dir := range []string{
 		strings.TrimSuffix(strings.TrimSuffix(forwardLower(r.Getenv("EXEPATH")), "/bin"), "/usr"),

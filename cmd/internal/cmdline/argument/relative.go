@@ -2,8 +2,9 @@ package argument
 
 import "strings"
 
-// Relative returns the name of a child as the start of a relative path: with ./ where the name, or a path below it,
-// would be read as something else. A location has more such forms than a znode.
+// Relative returns a child name in a form that is safe at the start of a relative path. It prepends "./" if
+// the name could be parsed as a flag, operator, context or file. asLocation also covers the additional syntax
+// of location arguments.
 func Relative(name string, asLocation bool) string {
 	prefix, _, elsewhere := CutEnsemble(name + "/")
 	switch {

@@ -1,5 +1,5 @@
-// Package catalog lists commands by name, so that a line can build the one that it runs. Building
-// all of them takes longer than most commands do.
+// Package catalog lists command constructors by name, so that an invocation builds only the command it runs.
+// Building all commands takes longer than running most of them.
 package catalog
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// Entry is a command below the root, with its subcommands.
+// Entry is the name and constructor of a top-level command.
 type Entry struct {
 	Name string
 	New  func(*cli.App) *cobra.Command

@@ -1,4 +1,4 @@
-// Package locationflags declares --at and --seed, and gives package side what it needs of a command line.
+// Package locationflags declares --at and --seed, and adapts a cli.App to the interfaces of package location.
 package locationflags
 
 import (
@@ -10,12 +10,12 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// AddAt gives cmd the flag --at, which applies to each of its sides that is a data directory.
+// AddAt registers --at, which applies to each of cmd's disk: locations.
 func AddAt(cmd *cobra.Command) {
 	cmd.Flags().Var(new(location.At), "at", "read a disk: location as of `ZXID|TIME`, or before-delete")
 }
 
-// Env returns the environment of the sides of a parsed line.
+// Env returns the environment for opening cmd's location arguments. Call it after flag parsing.
 func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	e := &location.Env{
 		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
@@ -29,7 +29,7 @@ func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	return e
 }
 
-// line is a command on one ensemble.
+// appAdapter exposes a command and its ensemble to package location.
 type line struct {
 	*cli.App
 

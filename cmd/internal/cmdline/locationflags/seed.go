@@ -11,16 +11,16 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// AddSeed gives cmd the flags --seed and --at.
+// AddSeed registers --seed and --at on cmd.
 func AddSeed(cmd *cobra.Command) {
 	spec.SourceVar(cmd.Flags(), new(string), "seed", "", "start with the znodes of `LOCATION`")
 	AddAt(cmd)
 }
 
-// HasSeed reports whether the line has --seed.
+// HasSeed reports whether --seed was given.
 func HasSeed(cmd *cobra.Command) bool { return cmd.Flags().Changed("seed") }
 
-// OpenSeed is [seed.Open] for the --seed of a line, which may have none.
+// OpenSeed calls [seed.Open] on the value of --seed. Without the flag it returns an empty seed.
 func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) (*seed.Seed, error) {
 	name, _ := cmd.Flags().GetString("seed") // AddSeed has defined it
 	switch {

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Cobra has room only for strings in a command, and this file alone knows how a declaration is stored there. Other
-// programs see the annotations through cmd.Tree and cli.Reads, so keys and values must stay.
+// Declarations are stored in cobra's string annotations, and only this file knows the encoding. Other
+// programs can see the annotations, for example through cmd.Tree, so the keys and values must not change.
 
 const (
 	accessKey     = "access"
@@ -129,7 +129,7 @@ func DeclaresArgs(cmd *cobra.Command) bool {
 	return ok
 }
 
-// WithoutArgs returns annotations that say nothing of arguments, for commands of other programs.
+// WithoutArgs removes the argument declaration from annotations, for commands defined by other programs.
 func WithoutArgs(annotations map[string]string) map[string]string {
 	delete(annotations, argsKey)
 	return annotations

@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// Kind is what an argument or the value of a flag names. All commands read and complete a kind in the same way.
+// Kind is the type of an argument or flag value. It determines how the value is parsed and completed.
 type Kind byte
 
-// The values are the letters that stand for the kinds in annotations.
+// Each value is the letter that encodes the kind in annotations.
 const (
 	Word     Kind = 'w' // anything else; ValidArgsFunction may complete it
 	Znode    Kind = 'z'
 	Pattern  Kind = 'p' // a znode, or a pattern with "*"
-	File     Kind = 'f' // a local file or folder
-	Location Kind = 'l' // a subtree, also of another ensemble or a data directory, or a local file or folder
-	Source   Kind = 's' // a Location where a plain or absolute name is a local file or folder
+	File     Kind = 'f' // a local file or directory
+	Location Kind = 'l' // a subtree of any ensemble or data directory, or a local file or directory
+	Source   Kind = 's' // like Location, but a path without a prefix is a local file or directory
 )
 
 // IsZnode reports whether k always names znodes.
@@ -50,7 +50,7 @@ func (c Command) KindAt(n int) Kind {
 	return Word
 }
 
-// ArgRange returns how many arguments the command takes, without those after "--" of a [Program].
+// ArgRange returns the minimum and maximum argument count, excluding the child command of a [Program].
 func (c Command) ArgRange() (least, most int) {
 	most = len(c.Args)
 	for _, arg := range c.Args {

@@ -19,7 +19,7 @@ func FileVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
 	annotate(flags, name, kindKey, string(File))
 }
 
-// WrittenFileVar is [FileVar] for a file that the command writes, and for which stdout cannot stand.
+// WrittenFileVar is like [FileVar] for an output file that cannot be "-" (stdout).
 func WrittenFileVar(flags *pflag.FlagSet, p *string, name, usage string) {
 	FileVar(flags, p, name, "", usage)
 	annotate(flags, name, writtenKey, "yes")
@@ -40,7 +40,7 @@ func SourceVar(flags *pflag.FlagSet, p *string, name, value, usage string) {
 	annotate(flags, name, kindKey, string(Source))
 }
 
-// KindOf returns what the value of a flag names.
+// KindOf returns the kind of a flag's value.
 func KindOf(flag *pflag.Flag) Kind {
 	if kind := flag.Annotations[kindKey]; kind != nil {
 		return Kind(kind[0][0])
@@ -48,8 +48,8 @@ func KindOf(flag *pflag.Flag) Kind {
 	return Word
 }
 
-// Choices declares the words that a flag takes, for completion. A flag whose value has the method
-// Choices() []string needs no call.
+// Choices declares a flag's allowed values for completion. It is unnecessary if the flag's Value has a
+// Choices() []string method.
 func Choices[T ~string](flags *pflag.FlagSet, name string, choices ...T) {
 	words := make([]string, len(choices))
 	for i, choice := range choices {
@@ -58,7 +58,7 @@ func Choices[T ~string](flags *pflag.FlagSet, name string, choices ...T) {
 	annotate(flags, name, choicesKey, words...)
 }
 
-// ChoicesOf returns the words that a flag takes, or nil if it takes any.
+// ChoicesOf returns a flag's allowed values, or nil if it accepts any.
 func ChoicesOf(flag *pflag.Flag) []string {
 	if value, ok := flag.Value.(interface{ Choices() []string }); ok {
 		return value.Choices()
@@ -66,16 +66,16 @@ func ChoicesOf(flag *pflag.Flag) []string {
 	return flag.Annotations[choicesKey]
 }
 
-// Ignored declares a hidden flag without effect, which scripts have or people type by habit.
+// Ignored declares a hidden no-op flag, for compatibility with existing scripts and other tools.
 func Ignored(flags *pflag.FlagSet, name, letter string) {
 	flags.BoolP(name, letter, false, "")
 	flags.Lookup(name).Hidden = true
 }
 
-// AlsoName gives a flag the hidden second name that a similar command has for it.
+// AliasFlag adds a hidden alias for a flag, to match the name that a similar command uses.
 func AlsoName(flags *pflag.FlagSet, name, second string) { addSecond(flags, name, second, "") }
 
-// AlsoLetter gives a flag a hidden further letter.
+// AliasShorthand adds a second, hidden shorthand for a flag.
 func AlsoLetter(flags *pflag.FlagSet, name, letter string) {
 	addSecond(flags, name, "also-"+name, letter)
 }
@@ -85,7 +85,7 @@ func addSecond(flags *pflag.FlagSet, name, second, letter string) {
 	flags.AddFlag(&pflag.Flag{Name: second, Shorthand: letter, Value: setter{first.Value, flags, name}, NoOptDefVal: first.NoOptDefVal, Hidden: true})
 }
 
-// setter is a value that sets another flag, which then counts as given.
+// aliasValue forwards Set to another flag, which is then marked as changed.
 type setter struct {
 	pflag.Value
 
@@ -93,11 +93,11 @@ type setter struct {
 	name  string
 }
 
-// Set returns the error of the value alone: pflag adds the name that was typed.
+// Set sets the target flag. It unwraps the error because pflag wraps it again with the alias name.
 func (s setter) Set(text string) error { return errors.Unwrap(s.flags.Set(s.name, text)) }
 
 func annotate(flags *pflag.FlagSet, name, key string, values ...string) {
 	if err := flags.SetAnnotation(name, key, values); err != nil {
-		panic(err) // the flag is not declared, which every test finds
+		panic(err) // programming error: the flag is not declared
 	}
 }

@@ -2,14 +2,15 @@ package spec
 
 import "github.com/spf13/cobra"
 
-// RateFlag gives --rate to a command that can read a whole subtree. Every walk of the command keeps to it.
+// RateFlag registers --rate on a command that can read a whole subtree. The limit applies to all of the
+// command's traversals.
 func RateFlag(cmd *cobra.Command) {
 	Add(cmd, walks)
 	cmd.Flags().Int("rate", 0, "read at most `N` znodes per second")
 	Ignored(cmd.Flags(), "small-values", "")
 }
 
-// RateOf returns the --rate of a parsed line, and whether the line has it.
+// RateOf returns the value of --rate and whether it was given.
 func RateOf(cmd *cobra.Command) (rate int, given bool) {
 	if !Has(cmd, walks) {
 		return 0, false

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/config"
 )
 
-// Size returns the value of a flag that is a number of bytes: any integer, or one with a unit of
-// [config.ParseSize]. Its default is initial.
+// Size returns a flag value that stores a byte count in p. It accepts any integer, or a number with one of
+// [config.ParseSize]'s units. The default is initial.
 func Size[T int | int64](p *T, initial T) pflag.Value {
 	*p = initial
 	return sizeValue[T]{p}
@@ -31,7 +31,7 @@ func (v sizeValue[T]) Set(text string) error {
 	return nil
 }
 
-// parseWithUnit reads sizes beyond the limit of [config.ParseSize], too.
+// parseWithUnit parses a size with a unit suffix, allowing larger values than [config.ParseSize] does.
 func parseWithUnit(text string) (int64, error) {
 	suffix := strings.TrimLeft(text, "0123456789")
 	n, err := strconv.ParseInt(strings.TrimSuffix(text, suffix), 10, 32)

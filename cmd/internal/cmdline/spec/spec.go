@@ -1,5 +1,5 @@
-// Package spec declares what a command does, takes and returns. Help, completion, the check of arguments, the
-// gate and the tests over all commands read the declaration:
+// Package spec declares a command's arguments, access level and exit codes. Help, completion, argument
+// validation, the write safeguards and the cross-command tests all read the same declaration:
 //
 //	Use:         "export PATH [FILE]",
 //	Annotations: spec.Reads(spec.Znode, spec.File.Optional(), spec.Exits(exit.No, exit.CannotCreate)),
@@ -19,14 +19,14 @@ type Command struct {
 	Args       []Arg
 	Traits     Trait
 	ExitCodes  []int    // in order
-	Formats    []string // values of --output besides those of every command
-	IfEmpty    string   // what an empty answer means
-	WriteFlags []string // with AccessMayWrite: it writes only with one of these flags, if there are any
-	Namesake   string   // the Unix tool whose flags it takes, too
-	Topics     []string // of help, besides those that follow from its arguments and flags
+	Formats    []string // additional --output formats
+	IfEmpty    string   // message shown for an empty result
+	WriteFlags []string // for AccessMayWrite: if set, the command writes only with one of these flags
+	Namesake   string   // the Unix tool whose flags the command also accepts
+	Topics     []string // help topics beyond those implied by the arguments and flags
 }
 
-// Access is what a command does to the ensemble.
+// Access states whether a command reads or writes znodes.
 type Access int
 
 // A group of commands has AccessNone.
@@ -34,7 +34,7 @@ const (
 	AccessNone     Access = iota
 	AccessLocal           // opens no session
 	AccessRead            // writes no znode
-	AccessMayWrite        // some lines write, and go through the gate by themselves
+	AccessMayWrite        // writes in some invocations, and then checks the safeguards itself
 	AccessWrite           // --read-only and protected contexts stop it before it starts
 )
 
@@ -42,47 +42,57 @@ const (
 type Trait uint
 
 const (
-	// Program takes "-- CMD [ARG…]" after its arguments, and checks their number itself.
+	// Program marks a command that accepts "-- CMD [ARG…]" and checks its own argument count.
 	Program Trait = 1 << iota
-	// Gated makes all its changes through the gate, which knows the ensembles that change, and what to ask.
+	// Gated marks a command that makes all changes through package mutation, which applies the safeguards of
+	// each affected ensemble and asks for confirmation.
 	Gated
-	// AsksItself asks before it writes to a protected context, with a question that shows what is written.
+	// AsksItself marks a command with its own confirmation prompt for protected contexts, which shows the
+	// pending writes.
 	AsksItself
-	// NeverProtected may not run on a protected context, not even with --yes.
+	// NeverProtected marks a command that may not run on a protected context, even with --yes.
 	NeverProtected
-	// OnlyHolds changes nothing beyond its own run. It leaves no mark, so that 'lock run -- zooctl undo' works.
+	// OnlyHolds marks a command whose changes last only while it runs. It leaves no mark in the undo journal,
+	// so that 'lock run -- zooctl undo' works.
 	OnlyHolds
-	// ChangesFiles replaces or deletes local files.
+	// ChangesFiles marks a command that replaces or deletes local files.
 	ChangesFiles
-	// walks has the flag of [RateFlag].
+	// rateLimited marks a command that was passed to [RateFlag].
 	walks
-	// FiniteStream prints a stream that ends by itself, so that a pager may show it.
+	// FiniteStream marks a command whose streamed output is finite and may therefore be paged.
 	FiniteStream
-	// Evaluated prints an answer for `eval "$(…)"`. That ignores the exit status, so a failure prints "(exit N)".
+	// Evaluated marks a command whose output is meant for `eval "$(…)"`. That construct discards the exit
+	// code, so on failure the command prints "(exit N)".
 	Evaluated
-	// NegativeNumbers takes arguments such as -1, which are no flags.
+	// NegativeNumbers marks a command for which words such as -1 are arguments, not flags.
 	NegativeNumbers
-	// ReadsInput takes "-" for stdin.
+	// ReadsInput marks a command that accepts "-" for stdin.
 	ReadsInput
-	// ShellOnly exists only in the shell, whose state it works on.
+	// ShellOnly marks a command that operates on shell state and exists only in the shell.
 	ShellOnly
-	// Group has only subcommands.
+	// Group marks a command that only has subcommands.
 	Group
-	// NamesNewZnodes takes paths that do not exist yet, so a "*" in one is part of a name.
+	// NamesNewZnodes marks a command whose paths do not exist yet, so a "*" in them is literal.
 	NamesNewZnodes
-	// CreatesNothing writes only where its znode exists, and may succeed where it does not.
+	// CreatesNothing marks a write command that never creates its znode, and may succeed if the znode is
+	// missing.
 	CreatesNothing
-	// Everyday is described on the first page of help, which only names the other commands.
+	// Everyday marks a command that gets a description in the help overview. Other commands are listed by
+	// name only.
 	Everyday
-	// Creates makes the znode that it names, and gets the hint for one that exists.
+	// Creates marks a command that creates its znode. It enables the hint for an existing znode.
 	Creates
-	// Deletes removes the znodes that it names, and gets the hints for one that has children or comes back.
+	// Deletes marks a command that deletes its znodes. It enables the hints for a non-empty or recreated
+	// znode.
 	Deletes
-	// ChecksVersion changes the znodes that it names only at a version, and gets the hint for another version.
+	// ChecksVersion marks a command that writes conditionally on a znode version. It enables the hint for a
+	// version mismatch.
 	ChecksVersion
-	// Watches reports the changes of its znodes without end, so that removewatches ends it in the background of a shell.
+	// Watches marks a command that prints changes indefinitely. If it runs as a shell job, removewatches
+	// stops it.
 	Watches
-	// WritesLastArgument writes the file or folder that its last argument names, and cannot write stdout in its place.
+	// WritesLastArgument marks a command whose last argument is an output file or directory that cannot be
+	// "-" (stdout).
 	WritesLastArgument
 )
 
@@ -101,12 +111,12 @@ func (t Trait) addTo(c *Command) {
 	}
 }
 
-// Exits adds exit codes to those that follow from the access.
+// Exits adds exit codes to those implied by the access level.
 func Exits(codes ...int) Option {
 	return option(func(c *Command) { c.ExitCodes = append(c.ExitCodes, codes...) })
 }
 
-// ExitsLikeAnyCommand is for a command that runs other lines of zooctl.
+// ExitsLikeAnyCommand adds the exit codes for a command that runs other zooctl commands.
 func ExitsLikeAnyCommand() Option {
 	return Exits(exit.No, exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.OutcomeUnknown,
 		exit.NotNow, exit.NotAuthorized, exit.Lost)
@@ -117,12 +127,12 @@ func Formats(formats ...string) Option {
 	return option(func(c *Command) { c.Formats = append(c.Formats, formats...) })
 }
 
-// IfEmpty is what a terminal shows instead of a list without rows.
+// IfEmpty sets the message that a terminal shows for an empty result.
 func IfEmpty(meaning string) Option {
 	return option(func(c *Command) { c.IfEmpty = meaning })
 }
 
-// Like makes a command take the flags of a Unix tool, as package namesake translates them.
+// Like makes a command accept the flags of a Unix tool, as translated by package unixcompat.
 func Like(tool string) Option {
 	return option(func(c *Command) { c.Namesake = tool })
 }
@@ -132,7 +142,7 @@ func Topic(name string) Option {
 	return option(func(c *Command) { c.Topics = append(c.Topics, name) })
 }
 
-// WritesWith names the flags without which a command of [MayWrite] only reads.
+// WritesWith lists the flags that make a [MayWrite] command write. Without them it only reads.
 func WritesWith(flags ...string) Option {
 	return option(func(c *Command) { c.WriteFlags = append(c.WriteFlags, flags...) })
 }
@@ -171,7 +181,7 @@ func declare(access Access, options []Option) map[string]string {
 	return c.Annotations()
 }
 
-// Add adds to the declaration of cmd. It is for functions that complete several commands.
+// Add extends cmd's declaration. It is for helper functions that configure several commands.
 func Add(cmd *cobra.Command, options ...Option) {
 	c := Of(cmd)
 	for _, o := range options {
@@ -180,7 +190,8 @@ func Add(cmd *cobra.Command, options ...Option) {
 	cmd.Annotations = c.Annotations()
 }
 
-// OnlyReads reports whether the parsed line of cmd writes no znode, changes no file and runs no program.
+// OnlyReads reports whether this invocation of cmd writes no znode, changes no file and runs no program. Call
+// it after flag parsing.
 func OnlyReads(cmd *cobra.Command) bool {
 	c := Of(cmd)
 	switch {

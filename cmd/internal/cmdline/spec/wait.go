@@ -16,10 +16,11 @@ type Wait struct {
 	Given bool
 }
 
-// Once reports whether the line has -w 0: the command checks once, and exits with 75 instead of waiting.
+// Once reports whether -w 0 was given, which means to check once and exit with code 75 instead of waiting.
 func (w Wait) Once() bool { return w.Given && w.Limit == 0 }
 
-// Context returns ctx, under which the waits of recipes fail with reason if the line has -w 0.
+// Context returns a context in which recipes fail with reason instead of waiting if -w 0 was given. Otherwise
+// it returns ctx.
 func (w Wait) Context(ctx context.Context, reason error) context.Context {
 	if w.Once() {
 		return await.Never(ctx, reason)
@@ -27,7 +28,7 @@ func (w Wait) Context(ctx context.Context, reason error) context.Context {
 	return ctx
 }
 
-// WaitFlag gives cmd the flag -w. [WaitOf] returns its value.
+// WaitFlag registers -w on cmd. [WaitOf] returns its value.
 func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
 
 // WaitVar is [WaitFlag], and also stores the limit.
@@ -44,17 +45,17 @@ func OptionalWaitVar(cmd *cobra.Command, limit *time.Duration) {
 	cmd.Flags().Lookup("wait").Annotations = map[string][]string{optionalWait: nil}
 }
 
-// TryVar gives a command with -w the flag --try. when says when the command does not wait.
+// TryVar registers --try on a command that has -w. when completes the help text "exit with 75 if …".
 func TryVar(cmd *cobra.Command, try *bool, when string) {
 	cmd.Flags().BoolVarP(try, "try", "n", false, "do not wait; exit with 75 if "+when)
 }
 
-// UntilEmptyVar gives a worker the flag --until-empty. when says when it exits.
+// UntilEmptyVar registers --until-empty on a worker command. when completes the help text "exit when …".
 func UntilEmptyVar(cmd *cobra.Command, untilEmpty *bool, when string) {
 	cmd.Flags().BoolVar(untilEmpty, "until-empty", false, "exit when "+when)
 }
 
-// WaitsForOthers reports whether a parsed line waits for other clients even without -w.
+// WaitsForOthers reports whether this invocation of cmd waits for other clients even without -w.
 func WaitsForOthers(cmd *cobra.Command) bool {
 	isOn := func(name string) bool { on, _ := cmd.Flags().GetBool(name); return on }
 	if !Waits(cmd) {
@@ -64,7 +65,7 @@ func WaitsForOthers(cmd *cobra.Command) bool {
 	return !optional && !isOn("try")
 }
 
-// WaitOf returns the -w of a parsed line.
+// WaitOf returns the parsed value of cmd's -w flag.
 func WaitOf(cmd *cobra.Command) Wait {
 	if flag := cmd.Flags().Lookup("wait"); flag != nil {
 		if limit, ok := flag.Value.(*waitValue); ok {
@@ -74,7 +75,7 @@ func WaitOf(cmd *cobra.Command) Wait {
 	return Wait{}
 }
 
-// Waits reports whether cmd has the flag of [WaitFlag].
+// Waits reports whether cmd has the -w flag that [WaitFlag] registers.
 func Waits(cmd *cobra.Command) bool {
 	flag := cmd.Flags().Lookup("wait")
 	if flag == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// OneOf returns the value of a flag that takes one of names, and stores its index.
+// OneOf returns an enum flag value that accepts one of names and stores its index in value.
 func OneOf[T ~int](value *T, names ...string) pflag.Value { return &oneOf[T]{value, names} }
 
 type oneOf[T ~int] struct {
@@ -37,10 +37,11 @@ func (w *oneOf[T]) String() string {
 	return w.names[*w.value]
 }
 
-// Type names the value in help.
+// Type returns the value's type name for help.
 func (w *oneOf[T]) Type() string { return "word" }
 
-// Negation declares a flag that sets value to false, so that the later of it and its opposite counts.
+// Negation declares a flag that sets value to false. If both it and the positive flag are given, the last one
+// wins.
 func Negation(flags *pflag.FlagSet, value *bool, name, letter, usage string) {
 	flags.BoolFuncP(name, letter, usage, func(text string) error {
 		on, err := strconv.ParseBool(text)

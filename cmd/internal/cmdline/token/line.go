@@ -11,25 +11,25 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
-// Line is a command line that has been taken apart.
+// Line is a tokenized command line.
 type Line struct {
-	Words   []string // as they were given
+	Words   []string // the original words
 	Command *cobra.Command
-	Tokens  []Token // of the words that do not name the command
+	Tokens  []Token // all words except the command path
 
 	namesFirst []string
 }
 
-// Read finds the command that words name, and takes the other words apart by its flags.
+// Read finds the command that words invoke and tokenizes the remaining words using its flags.
 func Read(root *cobra.Command, words []string) Line {
-	// Cobra takes the value in "-yz HOST" for a command, unless the names come first.
+	// Move the command names to the front. Otherwise cobra mistakes the HOST in "-yz HOST" for a command.
 	names, rest := []string{}, words
 	for parent := root; parent.HasSubCommands(); {
 		at := CommandWord(parent, rest)
 		if at < 0 {
 			break
 		}
-		sub, _, _ := parent.Find(rest[at : at+1]) // an unknown word leaves the parent
+		sub, _, _ := parent.Find(rest[at : at+1]) // returns parent for an unknown word
 		if sub == parent {
 			break
 		}
@@ -52,8 +52,9 @@ func FlagsOf(cmd *cobra.Command) Flags {
 	}
 }
 
-// CommandWord returns the index of the word that would name a command below parent, or -1. The flags of that
-// command may come first. As for cobra, one of them that is a whole word takes the next word.
+// CommandWord returns the index of the word in the position of parent's subcommand, or -1. The subcommand's
+// flags may precede it. Like cobra, CommandWord assumes that an unknown flag without an attached value
+// consumes the next word.
 func CommandWord(parent *cobra.Command, words []string) int {
 	for flags, rest := FlagsOf(parent), words; len(rest) > 0; {
 		at := len(words) - len(rest)
@@ -69,8 +70,8 @@ func CommandWord(parent *cobra.Command, words []string) int {
 	return -1
 }
 
-// ForCobra returns the words from which cobra reads what the tokens say. They are never nil, which cobra would
-// take for the arguments of the process.
+// ForCobra returns the words arranged so that cobra parses them as they were tokenized. The result is never
+// nil, which would make cobra use os.Args.
 func (l Line) ForCobra() []string {
 	if !l.hasNegativeNumbers() {
 		return l.namesFirst
@@ -78,8 +79,9 @@ func (l Line) ForCobra() []string {
 	return l.NumbersLast()
 }
 
-// NumbersLast returns the words. If the command takes negative numbers and has one, its arguments follow a "--",
-// the numbers last.
+// NumbersLast keeps negative numbers from being parsed as flags. If the command accepts them and one is
+// present, it moves all arguments after "--", with the numbers last. Otherwise it returns the words
+// unchanged.
 func (l Line) NumbersLast() []string {
 	if !l.hasNegativeNumbers() {
 		return l.Words
@@ -91,7 +93,7 @@ func (l Line) NumbersLast() []string {
 			numbers = append(numbers, Token{Value: t.Word})
 		case t.Kind == Argument:
 			others = append(others, t)
-		case t.LacksValue(): // it would take the "--"
+		case t.LacksValue(): // the flag would consume "--" as its value
 			return append(l.names(), t.Name)
 		case t.Kind != Dash:
 			flags = append(flags, t)
@@ -100,8 +102,9 @@ func (l Line) NumbersLast() []string {
 	return append(l.names(), Join(slices.Concat(flags, []Token{{Kind: Dash}}, others, numbers))...)
 }
 
-// ForCompletion is [Line.ForCobra] for a line that goes on. It leaves negative numbers out, since no flag could
-// follow the "--" before them. A final "-ojson" becomes "-o=json", or cobra would complete the value of a flag -n.
+// ForCompletion is like [Line.ForCobra] for an incomplete line. It drops negative numbers, because inserting
+// "--" for them would prevent flag completion. A final "-ojson" becomes "-o=json"; otherwise cobra would
+// complete the value of a flag -n.
 func (l Line) ForCompletion() []string {
 	last := len(l.Tokens) - 1
 	if endsWithValue := last >= 0 && l.Tokens[last].HasValue; !endsWithValue && !l.hasNegativeNumbers() {
@@ -110,8 +113,9 @@ func (l Line) ForCompletion() []string {
 	return append(l.names(), Join(slices.DeleteFunc(slices.Clone(l.Tokens), isNegativeNumber))...)
 }
 
-// BegunValue returns the flag whose value is being typed in a further word, with the value so far. HasValue is
-// true if that word is "--NAME=VALUE". The token is no [Flag] if the word is no value.
+// PartialValue returns the flag whose value is being typed in word, the incomplete word that follows l. Value
+// is the text so far, and HasValue is true if word has the form "--NAME=VALUE". If word is not a flag value,
+// it returns the zero Token.
 func (l Line) BegunValue(word string) Token {
 	if last := len(l.Tokens) - 1; last >= 0 && l.Tokens[last].LacksValue() {
 		t := l.Tokens[last]
@@ -145,8 +149,8 @@ func (l Line) UnknownWord() string {
 	return ""
 }
 
-// IsEarly reports whether an unknown flag belongs to a command that follows it. The flag has made that name look
-// like a value: "-s lock run".
+// PrecedesCommand reports whether an unknown flag belongs to a subcommand that follows it. In "-s lock run",
+// for example, "lock" was mistaken for the value of -s.
 func (l Line) IsEarly(flag string) bool {
 	for _, t := range l.Tokens {
 		if t.Kind == Dash {
@@ -170,8 +174,8 @@ func (l Line) HasDash() bool {
 	return slices.ContainsFunc(l.Tokens, func(t Token) bool { return t.Kind == Dash })
 }
 
-// Value returns the last value of a flag, or "". It works also for a line that cobra refuses, as when an empty
-// variable has left another flag without its value: "-z $EMPTY -o nagios".
+// Value returns the last value of the named flag, or "". It works even on a line that cobra rejects, such as
+// "-z $EMPTY -o nagios", where an empty variable leaves another flag without its value.
 func (l Line) Value(name string) string {
 	others := func(spelled string) *pflag.Flag {
 		switch flag := FlagsOf(l.Command)(spelled); {
@@ -180,7 +184,7 @@ func (l Line) Value(name string) string {
 		case flag.Name == name || !TakesValue(flag):
 			return flag
 		}
-		return nil // it takes no further word
+		return nil // treat it as unknown so that it does not consume the next word
 	}
 	for _, t := range slices.Backward(slices.Concat(Split(others, l.Words), l.Tokens)) {
 		if t.Is(name) && t.HasValue {
@@ -190,7 +194,8 @@ func (l Line) Value(name string) string {
 	return ""
 }
 
-// Repeated returns the flags that keep one value, and are given different ones. Cobra has parsed the line.
+// Repeated returns the single-valued flags that were given different values. Call it after cobra has parsed
+// the line.
 func (l Line) Repeated() (repeated []string) {
 	// Commands such as 'time' leave the flags after their first argument to an inner command. Cobra has then
 	// counted those as arguments.
@@ -220,12 +225,12 @@ func (l Line) Repeated() (repeated []string) {
 
 type lineKey struct{}
 
-// WithLine returns the context in which the command of l runs.
+// WithLine returns a context that carries l for [LineOf].
 func WithLine(ctx context.Context, l Line) context.Context {
 	return context.WithValue(ctx, lineKey{}, l)
 }
 
-// LineOf returns the line that runs cmd. Most commands need only what cobra has parsed.
+// LineOf returns the tokenized line that invoked cmd. Most commands need only cobra's parsed flags.
 func LineOf(cmd *cobra.Command) Line {
 	l, _ := cmd.Context().Value(lineKey{}).(Line)
 	return l

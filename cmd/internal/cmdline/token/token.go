@@ -1,6 +1,6 @@
-// Package token takes the words of a command line apart, by the flags that its command declares. It reads them
-// as pflag does, but sets nothing and goes on after a mistake. Nothing else in zooctl decides whether a word is a
-// flag, the value of a flag, or an argument.
+// Package token tokenizes a command line using the command's declared flags. It follows pflag's rules, but
+// sets no values and continues after errors. It is the only code in zooctl that classifies a word as a flag,
+// a flag value or an argument.
 package token
 
 import (
@@ -10,31 +10,31 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Kind is what a token is.
+// Kind is the type of a token.
 type Kind int
 
 // The kinds of tokens.
 const (
 	Argument Kind = iota
 	Flag
-	Unknown // a word with a flag that is not declared; it takes no further word
+	Unknown // an undeclared flag; it does not consume the next word
 	Dash    // "--", after which all words are arguments
 )
 
 // Token is an argument, a flag with its value, or "--".
 type Token struct {
 	Kind     Kind
-	Name     string      // of a flag, with its dashes: "-w" or "--wait"
-	Declared *pflag.Flag // of a Flag
-	Value    string      // of a flag, or the argument
-	HasValue bool        // the line gives the flag a value
-	Word     string      // in which the token begins; joined letters share it
+	Name     string      // the flag name with its dashes: "-w" or "--wait"
+	Declared *pflag.Flag // the flag's declaration, if Kind is Flag
+	Value    string      // the flag value or the argument
+	HasValue bool        // a flag value was given
+	Word     string      // the word in which the token starts; combined shorthands share one
 }
 
-// LacksValue reports whether the line ends where the value of the flag belongs.
+// LacksValue reports whether t is a flag whose required value is missing.
 func (t Token) LacksValue() bool { return t.Kind == Flag && TakesValue(t.Declared) && !t.HasValue }
 
-// Is reports whether t is the flag with a long name, in any spelling.
+// Is reports whether t is the flag with the given long name, typed in either long or short form.
 func (t Token) Is(name string) bool { return t.Kind == Flag && t.Declared.Name == name }
 
 // TakesValue reports whether a flag needs a value, which may be the next word. Others take one only after "=".
@@ -46,10 +46,10 @@ func IsNumber(word string) bool {
 	return err == nil
 }
 
-// Flags returns the flag that has a name such as "-w" or "--wait", or nil.
+// Flags looks up a flag by a name such as "-w" or "--wait". It returns nil for an unknown flag.
 type Flags func(name string) *pflag.Flag
 
-// In returns the flags of a set.
+// In returns a lookup function for set.
 func In(set *pflag.FlagSet) Flags {
 	return func(name string) *pflag.Flag {
 		if long, ok := strings.CutPrefix(name, "--"); ok {
@@ -62,7 +62,7 @@ func In(set *pflag.FlagSet) Flags {
 	}
 }
 
-// StandIn declares a flag of another tool, for [Flags] that know more than a command does.
+// Stub returns a dummy flag declaration, so that a [Flags] function can recognize another tool's flags.
 func StandIn(takesValue bool) *pflag.Flag {
 	if takesValue {
 		return &pflag.Flag{}
@@ -80,7 +80,8 @@ func Split(flags Flags, words []string) (tokens []Token) {
 	return tokens
 }
 
-// Next returns the tokens that begin in the first word, and the words after them. "--" takes all words.
+// Next returns the tokens that start in words[0], and the unconsumed words. "--" consumes all remaining
+// words.
 func Next(flags Flags, words []string) (tokens []Token, rest []string) {
 	word, rest := words[0], words[1:]
 	switch {
@@ -116,7 +117,7 @@ func Next(flags Flags, words []string) (tokens []Token, rest []string) {
 	return tokens, rest
 }
 
-// Join returns words that have these tokens.
+// Join converts tokens back into words.
 func Join(tokens []Token) []string {
 	words := make([]string, 0, len(tokens))
 	for _, t := range tokens {

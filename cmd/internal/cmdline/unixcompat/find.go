@@ -9,10 +9,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 )
 
-// Find is the name of the one tool whose line is an expression, and not a list of flags.
+// Find is the name of the only tool whose arguments form an expression rather than a list of flags.
 const Find = "find"
 
-// findTests are the conditions of find(1) that take a value, with the names of our flags.
+// findTests maps the find(1) tests that take a value to zooctl's flag names.
 var findTests = map[string]string{
 	"-name": "name", "-iname": "iname", "-path": "path", "-wholename": "path", "-type": "type",
 	"-mtime": "mtime", "-mmin": "mmin", "-size": "rounded-size",
@@ -26,7 +26,8 @@ var (
 	findActions = map[string][]string{"-print": nil, "-print0": {"--print0"}, "-ls": {"--long"}, "-delete": {"--delete"}, "-quit": {"--limit=1"}}
 )
 
-// FindWords returns the words of find(1) that work here and begin with a text. One letter is a flag of ours.
+// FindWords returns the supported find(1) keywords that start with begin. It returns nil for a single letter,
+// which is treated as a zooctl shorthand.
 func FindWords(begin string) []string {
 	if len(begin) <= len("-x") {
 		return nil
@@ -54,14 +55,14 @@ var findHints = map[string]string{
 	"-L -H -P -follow -xdev -mount -xtype -links -lname -inum -samefile -fstype": "znodes have no links or mounts: leave it out",
 }
 
-// findLine is the state of the translation of an expression.
+// findParser holds the state for translating a find(1) expression.
 type findLine struct {
 	flags   token.Flags
 	rest    []string // the words that are not translated yet
 	out     []string
 	argv    []string // "--" and the command
-	negated bool     // the next condition
-	begun   bool     // a condition in the form of find(1) has been seen, so the paths have ended
+	negated bool     // the next condition is negated
+	begun   bool     // a find(1) condition was seen, so no more paths may follow
 	action  string   // the action of find(1) that has been seen
 }
 
@@ -123,7 +124,7 @@ func (l *findLine) translateNext() error {
 	return nil
 }
 
-// keep passes on a path or another flag, with its value.
+// passThrough emits a path, or a flag that is not a condition together with its value.
 func (l *findLine) keep(text string) {
 	if ours, ok := findDepths[text]; ok {
 		text = ours
@@ -131,7 +132,7 @@ func (l *findLine) keep(text string) {
 	l.out = append(l.out, token.Join(l.tokensOf(text))...)
 }
 
-// tokensOf reads a word of ours, and takes its value from the line.
+// tokensOf tokenizes a word in zooctl's syntax, consuming its value from l.rest if necessary.
 func (l *findLine) tokensOf(text string) (tokens []token.Token) {
 	tokens, l.rest = token.Next(l.flags, append([]string{text}, l.rest...))
 	return tokens

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// Type is -type: a znode with children is a directory, and any other a file.
+// Type implements -type. A znode with children counts as a directory, and any other as a file.
 func Type(f *find.Filter, letter string) error {
 	switch letter {
 	case "d":
@@ -21,10 +21,10 @@ func Type(f *find.Filter, letter string) error {
 	return fmt.Errorf("want d for a znode with children or f for one without, got %q", letter)
 }
 
-// Empty is -empty.
-func Empty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // both are valid
+// Empty implements -empty.
+func Empty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // these constants always parse
 
-// Mtime is -mtime, which rounds the age down to days.
+// Mtime implements -mtime, which rounds the age down to days.
 func Mtime(f *find.Filter, text string) error {
 	sign, days, err := parseCount(text)
 	if sign != "-" {
@@ -36,7 +36,7 @@ func Mtime(f *find.Filter, text string) error {
 	return err
 }
 
-// Mmin is -mmin, which rounds the age up to minutes if there is no sign.
+// Mmin implements -mmin, which rounds the age up to minutes if there is no sign.
 func Mmin(f *find.Filter, text string) error {
 	sign, minutes, err := parseCount(text)
 	if sign != "-" {
@@ -54,7 +54,7 @@ func minutesAgo(n int64) time.Time {
 
 var sizeUnits = map[string]int64{"c": 1, "w": 2, "b": 512, "": 512, "k": 1 << 10, "M": 1 << 20, "G": 1 << 30}
 
-// Size is -size, which rounds the size up to its unit.
+// Size implements -size, which rounds the size up to its unit.
 func Size(f *find.Filter, text string) error {
 	number := strings.TrimRight(text, "cwbkMG")
 	unit, known := sizeUnits[text[len(number):]]

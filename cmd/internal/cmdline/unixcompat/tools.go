@@ -99,7 +99,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 	}
 })
 
-// finishGrep makes the values of -e the first argument, so that all others are paths.
+// finishGrep joins the -e expressions into the first argument, so that all other arguments are paths.
 func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	var expressions []string
 	var flags, paths []token.Token
@@ -107,7 +107,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 		switch {
 		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
 			return nil, &Refusal{"-o names the format of the output", "--only-matching prints only the parts that match"}
-		case w.LacksValue(): // it would take the first argument
+		case w.LacksValue(): // after reordering, the flag would consume the first argument
 			return tokens, nil
 		case w.Name == "-e" || w.Name == "--regexp":
 			expressions = append(expressions, w.Value)
@@ -127,7 +127,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	return append(flags, args...), nil
 }
 
-// finishLs refuses the habit "ls -ltr", which would list a whole subtree.
+// finishLs rejects "ls -ltr" and similar, because zooctl's -r means recursive, not reverse.
 func finishLs(tokens []token.Token) ([]token.Token, error) {
 	has := func(name string) bool {
 		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
@@ -138,10 +138,10 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 	return tokens, nil
 }
 
-// anyDepth is what du -a stands for. No path has that many levels.
+// anyDepth is the translation of du -a. No path is this deep.
 const anyDepth = "--depth=1000000"
 
-// finishDu lets a depth limit -a.
+// finishDu lets an explicit depth override -a.
 func finishDu(tokens []token.Token) ([]token.Token, error) {
 	if slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == "--depth" }) {
 		tokens = slices.DeleteFunc(tokens, func(w token.Token) bool { return w.Name == anyDepth })
@@ -149,7 +149,7 @@ func finishDu(tokens []token.Token) ([]token.Token, error) {
 	return tokens, nil
 }
 
-// finishTree refuses -L 0, as tree(1) does: --depth 0 draws everything.
+// finishTree translates -L to --depth. Like tree(1) it rejects -L 0, which as --depth 0 would mean unlimited.
 func finishTree(tokens []token.Token) ([]token.Token, error) {
 	for i, w := range tokens {
 		if w.Name != "-L" {

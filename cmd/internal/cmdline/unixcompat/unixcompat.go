@@ -1,5 +1,5 @@
-// Package unixcompat translates the flags that people type for grep, find, ls and other Unix tools into those of
-// zooctl's command of the same name. A flag that has no counterpart is refused with the way to do it here.
+// Package unixcompat translates the flags of grep, find, ls and other Unix tools for the zooctl command of
+// the same name. A flag without an equivalent is rejected with a hint at an alternative.
 package unixcompat
 
 import (
@@ -11,23 +11,24 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// Refusal is a flag of the original that zooctl lacks, or reads differently.
+// UnsupportedError reports a Unix tool's flag that zooctl lacks or interprets differently.
 type Refusal struct{ Reason, Hint string }
 
 func (r *Refusal) Error() string { return r.Reason }
 
-// tool has the flags of an original. Keys are flags with their dashes, separated by blanks.
+// tool describes how to translate one Unix tool's flags. Map keys are space-separated lists of flags, with
+// their dashes.
 type tool struct {
-	ours   map[string]string // our flag; "" if it names what happens anyway; with a final "=" it takes a value
+	ours   map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
 	hints  map[string]hints.Hint
-	others string     // the remaining letters of the original
-	hint   hints.Hint // for those
+	others string     // the tool's remaining, unsupported shorthands
+	hint   hints.Hint // the hint for others
 
-	finish func([]token.Token) ([]token.Token, error) // may be nil
+	finish func([]token.Token) ([]token.Token, error) // optional post-processing
 }
 
-// Translate rewrites the words after the name of a command, by the flags of the tool with a name. It keeps those
-// that it does not know.
+// Translate rewrites a command's arguments from the syntax of the named tool. Unrecognized words are left
+// unchanged.
 func Translate(name string, flags token.Flags, typed []string) ([]string, error) {
 	if name == Find {
 		return translateFind(flags, typed)
@@ -49,7 +50,7 @@ func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 	return "", false
 }
 
-// translate replaces each flag of the original by ours.
+// translate replaces each of the tool's flags with its zooctl equivalent.
 func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Token, err error) {
 	ourName := func(name string) (string, bool) {
 		ours, ok := lookUp(t.ours, name)
@@ -77,7 +78,8 @@ func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Toke
 	return tokens, nil
 }
 
-// refuse returns nil for a flag that the original lacks, too: it is a typing mistake.
+// checkUnsupported returns an error with a hint if the Unix tool has flag. Otherwise flag is a typo, and it
+// returns nil.
 func (t *tool) refuse(flag string) error {
 	hint, ok := lookUp(t.hints, flag)
 	if !ok && len(flag) == 2 && strings.Contains(t.others, flag[1:]) {

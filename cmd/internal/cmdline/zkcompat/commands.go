@@ -2,8 +2,8 @@ package zkcompat
 
 import "github.com/zooctl/zooctl/internal/text/hints"
 
-// These hints show how a command is written. They are for a line that zooctl has not understood, so they have
-// no values.
+// These hints show a command's syntax. They apply to lines that zooctl could not parse, so they take no
+// parameters.
 const (
 	tryOnce             hints.Hint = "--try gives up at once if the lock is held"
 	exclusiveAnyway     hints.Hint = "leave it out: a lock is exclusive unless --shared is given"

@@ -8,8 +8,8 @@ import (
 
 const nameEnsemble = "'-z HOST:PORT' names an ensemble"
 
-// hintsByWord maps words of other tools to hints: commands, flags, and under "…" surplus arguments. The zkCli.sh
-// commands that work here are in [ZkCli].
+// hintsByWord maps other tools' commands and flags to hints. A key ending in "…" applies to surplus
+// arguments. Supported zkCli.sh commands are in [ZkCli] instead.
 var hintsByWord = map[string]hints.Hint{
 	// sh
 	"echo":  "in a shell, '!echo $?' runs the system's echo",
@@ -56,7 +56,7 @@ var hintsByWord = map[string]hints.Hint{
 	"lock run --nonblock": tryOnce, "lock run --nb": tryOnce, "lock hold --nonblock": tryOnce, "lock hold --nb": tryOnce,
 	"lock run -e": exclusiveAnyway, "lock hold -e": exclusiveAnyway,
 
-	// GNU parallel, beside workerHints; in a pool, --tag is closer to --tags
+	// GNU parallel; not in workerHints, because for a pool --tag more likely means --tags
 	"queue work --tag": prefixLines,
 
 	// zk_shell
@@ -91,7 +91,7 @@ var hintsByWord = map[string]hints.Hint{
 	"rm --prefix":  removeSubtree,
 }
 
-// shellHints go before hintsByWord in a shell, which has further commands.
+// shellHints overrides hintsByWord in the shell, which has additional commands.
 var shellHints = map[string]hints.Hint{"add_auth": addIdentity, "loop": repeatCommand}
 
 // Hint returns the hint for an unknown command, or for a command and its unknown flag.

@@ -1,4 +1,5 @@
-// Package zkcompat knows the words of zkCli.sh and other tools: it translates them, or says what to type instead.
+// Package zkcompat translates zkCli.sh commands into zooctl commands, and provides hints for the syntax of
+// other tools.
 package zkcompat
 
 import (
@@ -13,15 +14,15 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
 )
 
-// Rewritten is a line in zooctl's own words.
+// Rewritten is a command line translated into zooctl's syntax.
 type Rewritten struct {
 	Words       []string
-	Typed, Form string // a command of zkCli.sh that has another name here, and the equivalent to show
-	Lasts       bool   // in zkCli.sh the line returns, and leaves a watch
+	Typed, Form string // the command name as typed, and its zooctl equivalent if the name differs
+	Lasts       bool   // in zkCli.sh, the command returns immediately and leaves a persistent watch
 }
 
-// Rewrite translates a command of zkCli.sh, or the flags of a command's namesake. The error is a
-// [unixcompat.Refusal], and the words then end with the name of the command.
+// Rewrite translates a zkCli.sh command, or the flags of the Unix tool that a command resembles. Any error is
+// a [unixcompat.UnsupportedError]; the returned words then stop after the command name.
 func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 	at := token.CommandWord(root, words)
 	if at < 0 {
@@ -53,12 +54,13 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 	return Rewritten{Words: slices.Concat(before, ours, after), Typed: name, Form: zk.Form, Lasts: lasts}, err
 }
 
-// InShell reports whether the tree of cmd is that of a line in a shell.
+// InShell reports whether cmd belongs to a command tree built for the shell.
 func InShell(cmd *cobra.Command) bool {
 	return slices.ContainsFunc(cmd.Root().Commands(), func(c *cobra.Command) bool { return spec.Has(c, spec.ShellOnly) })
 }
 
-// Ours returns the words that the name of a command stands for: "rm -r" for deleteall, and else the name.
+// NativeWords returns the zooctl words for a command name, such as "rm -r" for deleteall. Other names are
+// returned unchanged.
 func Ours(name string) []string {
 	if zk := zkCliNamed(name); zk.ours != "" {
 		return strings.Fields(zk.ours)
@@ -66,7 +68,7 @@ func Ours(name string) []string {
 	return []string{name}
 }
 
-// withoutOverruled drops the flags from ours to which the line gives a value of its own.
+// withoutOverridden removes from native the implied flags that line sets explicitly.
 func withoutOverruled(flags token.Flags, ours, line []string) []string {
 	tokens := token.Split(flags, line)
 	return slices.DeleteFunc(ours, func(word string) bool {
@@ -74,15 +76,15 @@ func withoutOverruled(flags token.Flags, ours, line []string) []string {
 	})
 }
 
-// HasWordFlag reports whether the words after the name of a command have a flag of zkCli.sh such as -add, which
-// stands in place of a subcommand.
+// HasWordFlag reports whether the arguments contain a single-dash long flag of zkCli.sh, such as -add, which
+// acts as a subcommand.
 func HasWordFlag(name string, after []string) bool {
 	return slices.ContainsFunc(after, zkCliNamed(name).hasWord)
 }
 
 func (zk ZkCliCommand) hasWord(word string) bool { return slices.Contains(zk.Words, word) }
 
-// withTheirs adds the flags that only zkCli.sh has.
+// withZkCliFlags extends flags with those that only zkCli.sh has.
 func (zk ZkCliCommand) withTheirs(flags token.Flags) token.Flags {
 	return func(name string) *pflag.Flag {
 		if zk.replacement[name] != nil {
@@ -92,12 +94,13 @@ func (zk ZkCliCommand) withTheirs(flags token.Flags) token.Flags {
 	}
 }
 
-// hasOnlyItsFlags reports whether words have nothing but arguments, global flags and those of zkCli.sh.
+// hasOnlyZkCliFlags reports whether words contains only arguments, global flags and flags specific to
+// zkCli.sh.
 func (zk ZkCliCommand) hasOnlyItsFlags(global token.Flags, words []string) bool {
 	return !slices.ContainsFunc(token.Split(zk.withTheirs(global), words), func(t token.Token) bool { return t.Kind == token.Unknown || t.Kind == token.Dash })
 }
 
-// translate rewrites the words after the name, for the command of zooctl that has flags.
+// translate rewrites a zkCli.sh command's arguments. flags are those of the equivalent zooctl command.
 func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
 	var line []token.Token
 	var args []int

@@ -7,7 +7,7 @@ const (
 	orderOfEnds = "--group prints each output in one piece, in the order in which the commands end"
 )
 
-// workerHints maps the flags of xargs and GNU parallel to hints, for the commands that work on items.
+// workerHints maps xargs and GNU parallel flags to hints for 'queue work' and 'pool worker'.
 var workerHints = map[string]string{
 	"-P": setJobs, "--max-procs": setJobs,
 	"-n": oneItemEach, "--max-args": oneItemEach, "-L": oneItemEach, "-N": oneItemEach, "-X": oneItemEach, "-i": oneItemEach,

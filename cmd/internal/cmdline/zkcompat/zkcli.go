@@ -10,33 +10,33 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// ZkCliCommand is a command of zkCli.sh 3.9: its grammar, and what it stands for in zooctl.
+// ZkCliCommand describes the syntax of a zkCli.sh 3.9 command and its zooctl equivalent.
 type ZkCliCommand struct {
 	Name    string
-	Usage   string   // what follows the name
-	Letters string   // of its flags; one before a colon takes a value
-	Words   []string // its flags that are a word behind one dash; each has its first letter in Letters
+	Usage   string   // the synopsis after the name
+	Letters string   // short flags in getopt syntax; a colon marks a value
+	Words   []string // single-dash long flags; each one's first letter is in Letters
 	MinArgs int
-	Old     bool // 3.9 no longer has it
+	Old     bool // no longer present in 3.9
 
-	Form        string                          // how zooctl says it, if the name differs
+	Form        string                          // the zooctl equivalent to display, if the name differs
 	Remark      string                          // for the manual
-	ShellOnly   bool                            // it works on the session of a shell
-	ShellFlags  string                          // the letters that only a shell takes
-	ours        string                          // the command of zooctl, if the name differs: "rm -r"
-	withWords   string                          // the same for a line with one of Words
-	lasts       bool                            // it leaves a watch in the background
-	replacement map[string]func(string) string  // translates the flags with a value that zooctl lacks; "" drops one
+	ShellOnly   bool                            // operates on the shell's session
+	ShellFlags  string                          // short flags accepted only in the shell
+	ours        string                          // the zooctl command to run if the name differs, such as "rm -r"
+	withWords   string                          // replaces native if one of Words is given
+	lasts       bool                            // leaves a persistent watch in the background
+	replacement map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
 	most        int                             // the maximum number of arguments in zooctl
-	extra       func(arg string) (string, bool) // translates one further argument
+	extra       func(arg string) (string, bool) // translates one surplus argument into a flag
 }
 
 type replacements = map[string]func(string) string
 
-// ZkCli lists the commands of zkCli.sh. The shell translates its lines by this table, the stand-in parses them by
-// it, and docs/zkcli.md is made from it.
+// ZkCli lists the zkCli.sh commands. The table drives the shell's translation, the parser of the zkCli.sh
+// shim, and docs/zkcli.md.
 //
-// Not advice: the remarks are cells of that table.
+// Not advice: the remarks are table cells in that document.
 var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 	return []ZkCliCommand{
 		{Name: "ls", Usage: "[-s] [-w] [-R] path", Letters: "swR", MinArgs: 1, ShellFlags: "w"},
@@ -94,26 +94,27 @@ func zkCliNamed(name string) ZkCliCommand {
 	return ZkCliCommand{}
 }
 
-// MayLast reports whether a word names a command that leaves a watch in the background of a shell.
+// SetsPersistentWatch reports whether word is a command that leaves a watch running in the background of a
+// shell.
 func MayLast(word string) bool { return zkCliNamed(word).lasts }
 
 // dropped removes a flag whose value zooctl chooses itself.
 func dropped(string) string { return "" }
 
-// asTTL writes milliseconds as a TTL.
+// asTTL translates a value in milliseconds to --ttl.
 func asTTL(value string) string {
 	if _, err := strconv.ParseUint(value, 10, 63); err != nil {
-		return "--ttl=" + value // which is refused, or has a unit
+		return "--ttl=" + value // either has a unit or is rejected later
 	}
 	return "--ttl=" + value + "ms"
 }
 
-// asMode is the mode of a watch, which is recursive unless this says otherwise.
+// asMode translates addWatch's mode to --recursive. Only PERSISTENT is non-recursive.
 func asMode(value string) string {
 	return "--recursive=" + strconv.FormatBool(!strings.EqualFold(value, "PERSISTENT"))
 }
 
-// asVersion is the version of a znode, as old versions of zkCli.sh take it.
+// asVersion translates the positional version argument of old zkCli.sh releases to --version.
 func asVersion(arg string) (string, bool) { return "--version=" + arg, token.IsNumber(arg) }
 
 // aclList matches a list of ACL entries, but not a word of an unquoted value.

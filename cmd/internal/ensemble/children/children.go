@@ -1,4 +1,5 @@
-// Package children lists, counts and sorts children as people see them: without keepers, and node-2 before node-10.
+// Package children lists, counts and sorts child znodes for display. It hides the placeholder znodes that
+// recipes create, and sorts in natural order (node-2 before node-10).
 package children
 
 import (
@@ -21,7 +22,7 @@ type List struct {
 	nextRead time.Time
 }
 
-// Watch reads the children of path. The watch lasts until the first change or the end of ctx.
+// Watch reads the children of path and sets a watch, which lasts until the first change or until ctx is done.
 func Watch(ctx context.Context, conn *ops.Conn, path string) (List, error) {
 	began := time.Now()
 	names, _, events, err := conn.ChildrenW(ctx, path)
@@ -34,8 +35,8 @@ func Watch(ctx context.Context, conn *ops.Conn, path string) (List, error) {
 	return List{Names: names, events: events, nextRead: time.Now().Add(rest)}, nil
 }
 
-// Stale receives one event when the list has changed or its watch has ended.
+// Stale returns a channel that receives one event when the list changes or the watch is cancelled.
 func (l List) Stale() <-chan ops.Event { return l.events }
 
-// Rest returns how long to wait before the next read that the user has not asked for.
+// Cooldown returns how long to wait before the next automatic refresh.
 func (l List) Rest() time.Duration { return max(0, time.Until(l.nextRead)) }

@@ -8,18 +8,18 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Visible removes the keeper from the names of children.
+// Visible removes the placeholder znode from a list of child names.
 func Visible(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == recipelayout.Keeper })
 }
 
-// MaxWalked is how many znodes a command reads to find the keepers in what it counts. Monitors count large subtrees
-// every few seconds, and rely on that being cheap.
+// MaxWalked is the maximum number of znodes that a command reads to exclude placeholders from a count.
+// Monitoring scripts count large subtrees every few seconds and rely on that being cheap.
 const MaxWalked = 1000
 
-// Counter is [ops.Conn.Count] without keepers.
+// Counter is like [ops.Conn.Count] but excludes placeholder znodes.
 type Counter struct {
-	Walkable int // how many more znodes it may read; of a larger subtree it leaves out only the keeper of the root
+	Walkable int // remaining read budget in znodes; for a larger subtree, only the root's placeholder is excluded
 }
 
 // Count returns the number of znodes below path.
@@ -28,12 +28,12 @@ func (c *Counter) Count(ctx context.Context, conn *ops.Conn, path string) (int, 
 	if err != nil || n == 0 {
 		return n, err
 	}
-	ctx = ops.WithPace(ctx, ops.Pace{}) // Walkable is the limit
+	ctx = ops.WithPace(ctx, ops.Pace{}) // no rate limit, since Walkable bounds the load
 	found, err := conn.ReadAll(ctx, []string{path, ops.Join(path, recipelayout.Keeper)}, ops.Want{Stat: true})
 	if err != nil {
 		return 0, err
 	}
-	if n > c.Walkable || n == int(found[0].Stat.NumChildren) { // without grandchildren, there is no other keeper
+	if n > c.Walkable || n == int(found[0].Stat.NumChildren) { // without grandchildren, only the root can have a placeholder
 		if found[1].Err == nil {
 			n--
 		}

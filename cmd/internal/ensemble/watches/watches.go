@@ -1,5 +1,5 @@
-// Package watches keeps the watches of a shell, which report changes while later lines run: those that -w sets for
-// one change, and the background lines that go on watching.
+// Package watches tracks a shell's watches, which print changes while later commands run. It covers both the
+// one-shot watches set with -w and background jobs that watch continuously.
 package watches
 
 import (
@@ -18,46 +18,46 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Kind is what a watch reports.
+// Kind is the type of a watch.
 type Kind int
 
 // The kinds of watches.
 const (
-	Data       Kind = iota // one change of a value, or the deletion
-	Existence              // the same, or the creation
-	Children               // one change of the children, or the deletion
+	Data       Kind = iota // one-shot: data change or deletion
+	Existence              // one-shot: creation, data change or deletion
+	Children               // one-shot: child change or deletion
 	Persistent             // all changes of a znode
 	Recursive              // all changes of a subtree
 )
 
-// Key says what is watched.
+// Key identifies a watch.
 type Key struct {
-	Ensemble target.Ensemble // the one that the shell used
+	Ensemble target.Ensemble // the shell's ensemble when the watch was set
 	Path     string
 	Kind     Kind
 }
 
-// On returns k for an ensemble.
+// On returns a copy of k with its ensemble set to e.
 func (k Key) On(e target.Ensemble) Key {
 	k.Ensemble = e
 	return k
 }
 
-// ErrNotHere is for a line that works on the state of a shell, and has none.
+// ErrInBackground is returned when a background job runs a command that needs the shell's own state.
 var ErrNotHere = &failure.UsageError{Reason: "this works on the shell's own session, so not in the background", Hint: "leave out the &"}
 
-// Set is the watches of one shell. Only the goroutine that runs the lines calls its methods.
+// Set holds the watches of one shell. Only the goroutine that runs the shell's commands calls its methods.
 type Set struct {
-	Out      io.Writer // for changes, a line at a time
+	Out      io.Writer // receives events, one line per write
 	Terminal bool
 	Notice   func(string)
-	Muted    atomic.Bool // changes are dropped
+	Muted    atomic.Bool // discard events instead of printing them
 
-	// AwaitLast waits for the end of the watch that the last command has left in the background, and returns its
-	// status. It is nil after other commands.
+	// AwaitLast waits for the background watch started by the last command to finish, and returns its exit
+	// code. It is nil if the last command started none.
 	AwaitLast func(context.Context) int
 
-	mu  sync.Mutex // guards all, which a watch leaves when it ends
+	mu  sync.Mutex // guards all; a watch removes itself when it finishes
 	all map[Key][]*watch
 }
 
@@ -65,11 +65,11 @@ type watch struct {
 	cancel context.CancelFunc
 	done   chan struct{}
 
-	created  int64      // the czxid of the znode, for a watch of Once
-	deletion *sync.Once // shared by those of one znode, since zkCli.sh reports its deletion once
+	created  int64      // the znode's czxid, for one-shot watches
+	deletion *sync.Once // shared by a znode's watches, since zkCli.sh reports a deletion only once
 }
 
-// Add registers a watch that cancel ends. The watch calls ended as its last step.
+// Add registers a watch that can be stopped with cancel. The watch must call ended when it finishes.
 func (s *Set) Add(keys []Key, cancel context.CancelFunc) (ended func()) {
 	return s.add(keys, &watch{cancel: cancel})
 }
@@ -96,8 +96,8 @@ func (s *Set) add(keys []Key, w *watch) (ended func()) {
 	}
 }
 
-// Remove ends the watches that match, waits for them, and reports whether there were any. Changes that they have
-// seen are still printed.
+// Remove cancels the matching watches, waits for them, and reports whether there were any. Events that they
+// already received are still printed.
 func (s *Set) Remove(match func(Key) bool) bool {
 	if s == nil {
 		return false
@@ -123,8 +123,9 @@ func end(all []*watch) {
 	}
 }
 
-// Once sets a watch for one change, which it prints in a format of --output. As on a server, it replaces an equal
-// one. ctx limits only the request. release, if not nil, is called when the watch has ended or could not be set.
+// Once sets a one-shot watch that prints its event in the given output format. As in ZooKeeper, setting the
+// same watch twice yields one event. ctx applies only to the request that sets the watch. If release is not
+// nil, it is called when the watch finishes or cannot be set.
 func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, release func()) error {
 	if release == nil {
 		release = func() {}
@@ -145,7 +146,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		return err
 	}
 	if k.Kind == Existence {
-		k.Kind = Data // servers have one table for both
+		k.Kind = Data // the server keeps both kinds in one watch table
 	}
 	s.mu.Lock()
 	earlier := slices.Clone(s.all[k])
@@ -158,7 +159,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 	s.mu.Unlock()
 	end(earlier)
 	ended := s.add([]Key{k}, w)
-	go func() { // ends with the event, which a cancelled watch gets too
+	go func() { // exits on the first event; cancellation also delivers one
 		defer ended()
 		defer release()
 		defer cancel()
@@ -195,7 +196,7 @@ type change struct {
 func (s *Set) print(e ops.Event, format string) {
 	var line bytes.Buffer
 	_ = render.Printer{Out: &line, Format: format, Terminal: s.Terminal}.Print(render.Text{Text: e.Type + " " + e.Path, Value: change{e.Type, e.Path}})
-	_, _ = s.UnlessMuted(s.Out).Write(line.Bytes()) // the next line meets a closed stdout, too
+	_, _ = s.UnlessMuted(s.Out).Write(line.Bytes()) // if stdout is closed, the next command notices
 }
 
 // UnlessMuted returns a writer that passes its bytes to out, unless the set is muted.
@@ -220,7 +221,7 @@ func WithReady(ctx context.Context, f func()) context.Context {
 	return context.WithValue(ctx, readyKey{}, f)
 }
 
-// Ready tells who has started a command in the background that it now sees every change.
+// Ready notifies the code that started a background command that its watch is now set.
 func Ready(ctx context.Context) {
 	if f, ok := ctx.Value(readyKey{}).(func()); ok {
 		f()

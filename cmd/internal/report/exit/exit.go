@@ -1,4 +1,4 @@
-// Package exit names the exit codes of zooctl. Those from 64 to 77 are the codes of sysexits.h.
+// Package exit defines zooctl's exit codes. Codes 64 to 77 follow sysexits.h.
 package exit
 
 // [Meanings] explains these codes.

@@ -1,5 +1,5 @@
-// Package failure has the errors that logic returns to the command line, which shows them with a hint and an exit
-// code.
+// Package failure defines the errors that command logic returns to package cli, which prints them with a hint
+// and maps them to exit codes.
 package failure
 
 import (
@@ -11,18 +11,18 @@ import (
 
 const readHelp hints.Hint = "`zooctl help {command}` explains it"
 
-// Failure is what a command reports when no package below has named the operation and its path.
+// Failure adds the operation and path to an error that does not already carry them.
 type Failure struct {
 	Op, Path string
 	Err      error
-	Hint     string // replaces the hint from the table of outcomes
-	HintFlag string // the flag that Hint suggests, unless it begins with it; the hint is left out if the command lacks it, or has got it
+	Hint     string // overrides the default hint from package outcome
+	HintFlag string // the flag that Hint suggests, if not its first word; Hint is omitted if that flag is unavailable or already set
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
 func (f *Failure) Unwrap() error { return f.Err }
 
-// UsageError is a line that cannot be understood: exit code 64.
+// UsageError reports an invalid command line (exit code 64).
 type UsageError struct {
 	Reason string
 	Hint   string
@@ -36,13 +36,13 @@ func HelpHint(command string) string { return readHelp.With(strings.Fields(comma
 var (
 	// ErrNotWritten means that a file could not be created or written, on a full disk for example.
 	ErrNotWritten = errors.New("cannot write the file")
-	// ErrInput is input, on stdin or in a file, that a command cannot use.
+	// ErrInput means that the input from stdin or a file is invalid.
 	ErrInput = errors.New("bad input")
-	// ErrTimedOut is the end of --timeout.
+	// ErrTimedOut means that --timeout has expired.
 	ErrTimedOut = errors.New("timed out")
 	// ErrNotConfirmed means that the user has not said yes.
 	ErrNotConfirmed = errors.New("not confirmed")
-	// ErrExpired is the end of a session that held ephemeral znodes.
+	// ErrExpired means that a session that held ephemeral znodes has expired.
 	ErrExpired = errors.New("the session is lost")
 	// ErrNoJob means that no job of the shell has the given number.
 	ErrNoJob = errors.New("no such job")
@@ -57,12 +57,12 @@ func Label(op, path string) string {
 	return label + ": "
 }
 
-// Reported is the exit status of a line that has reported its failure itself.
+// Reported is the exit code of a command that has already printed its error.
 type Reported int
 
 func (Reported) Error() string { return "reported" }
 
-// Exit returns the error of a command that has reported its failure itself.
+// Exit returns an error that makes the command exit with code and print nothing. It returns nil for 0.
 func Exit(code int) error {
 	if code == 0 {
 		return nil

@@ -7,10 +7,10 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// ErrNoFile is the failure to read a file.
+// ErrNoFile means that a file could not be read.
 var ErrNoFile = errors.New("no such file")
 
-// FileError returns err as a failure to read the file that a flag names.
+// FileError wraps an error from reading the file given by a flag.
 func FileError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
@@ -18,12 +18,12 @@ func FileError(flag, name string, err error) error {
 	return errtext.New(ErrNoFile, "--%s %s: %s", flag, name, ReasonOf(err))
 }
 
-// InputFileError returns err as a failure to read the file that an argument names.
+// InputFileError wraps an error from reading the file given as an argument.
 func InputFileError(name string, err error) error {
 	return errtext.New(ErrNoFile, "%s: %s", name, ReasonOf(err))
 }
 
-// WriteError returns err as a failure to write the file that a flag names.
+// WriteError wraps an error from writing the file given by a flag.
 func WriteError(flag, name string, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
@@ -31,7 +31,7 @@ func WriteError(flag, name string, err error) error {
 	return errtext.New(ErrNotWritten, "--%s %s: %s", flag, name, ReasonOf(err))
 }
 
-// Unreadable returns err as a failure to read a file that the message names already.
+// Unreadable wraps a file read error without the file name, for messages that already include it.
 func Unreadable(err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); !ok {
 		return err
@@ -39,8 +39,7 @@ func Unreadable(err error) error {
 	return errtext.New(ErrNoFile, "%s", ReasonOf(err))
 }
 
-// ReasonOf returns the system's reason for a file error without the file's name, which the message
-// has already.
+// ReasonOf returns the text of a file error without the operation and file name.
 func ReasonOf(err error) string {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return bad.Err.Error()

@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Split returns the errors that errors.Join has put into err, each text once, or else err alone. A Failure around them
-// applies to each. [ops.Failures] stay together.
+// Split undoes errors.Join and drops duplicate messages. Any other error is returned as the only element. If
+// a Failure wraps the joined errors, each part gets a copy of that Failure. [ops.Failures] is not split.
 func Split(err error) []error {
 	seen := make(map[string]bool)
 	return slices.DeleteFunc(parts(err), func(part error) bool {
@@ -34,7 +34,7 @@ func parts(err error) (all []error) {
 		for _, part := range e.Unwrap() {
 			lines, all = append(lines, part.Error()), append(all, parts(part)...)
 		}
-		if strings.Join(lines, "\n") == err.Error() { // else it is one sentence with several %w
+		if strings.Join(lines, "\n") == err.Error() { // otherwise it came from fmt.Errorf with several %w verbs
 			return all
 		}
 	}

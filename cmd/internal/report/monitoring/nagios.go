@@ -16,7 +16,7 @@ const (
 	FormatNagios     = "nagios"
 )
 
-// The exit codes of plugins.
+// Nagios plugin exit codes.
 const (
 	CodeOK = iota
 	CodeWarning
@@ -26,7 +26,8 @@ const (
 
 var states = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
-// Nagios prints the line of a plugin, and returns its exit code. figures is the performance data, or "".
+// Nagios prints a plugin status line and returns code as a [failure.Exit] error. perfData is the performance
+// data, or "".
 func Nagios(out io.Writer, code int, text, figures string) error {
 	text = Plain(text)
 	if figures != "" {

@@ -1,4 +1,4 @@
-// Package outcome gives each error its exit code and its hint.
+// Package outcome maps errors to exit codes and hints.
 package outcome
 
 import (
@@ -33,8 +33,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// ForDaemons ends the hint of a lost lock. zooctl cannot tell a job that has lost its lock from a daemon that
-// has inherited the variables of a job. Without them no lock is left, so a fenced write still fails.
+// ForDaemons is appended to the hint for a lost lock. zooctl cannot distinguish a job that lost its lock from
+// a daemon that merely inherited a job's environment variables. Unsetting them is safe: a fenced write
+// without any lock still fails.
 const ForDaemons = "a daemon that has outlived its job needs 'unset ZOOCTL_FENCE_NODES ZOOCTL_LOCK_NODE ZOOCTL_HOLD', and then a lock of its own"
 
 // outcomes maps errors to exit codes and hints. The first matching row applies; any other failure is an
@@ -94,7 +95,7 @@ var outcomes = []struct {
 	{ops.ErrClientsUnavailable, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add cons to 4lw.commands.whitelist", Flag: "admin-port"}},
 	{ops.ErrWordNotAllowed, exit.Unavailable, Hint{Text: "--admin-port 8080 asks the AdminServers; or add the word to the list", Flag: "admin-port"}},
 	{ops.ErrReconfigDisabled, exit.Unavailable, Hint{}},
-	// Not CannotCreate: scripts take that for "it exists already", and go on.
+	// Not CannotCreate: scripts treat that code as "already exists" and continue.
 	{wire.CodeQuotaExceeded, exit.NotAuthorized, Hint{Advice: raiseQuota}},
 	{wire.CodeReconfigInProgress, exit.NotNow, Hint{}},
 	{wire.CodeNewConfigNoQuorum, exit.Unavailable, Hint{}},
@@ -150,13 +151,13 @@ var outcomes = []struct {
 // Hint says what to do about an error.
 type Hint struct {
 	Text   string
-	Advice hints.Hint // in place of Text; its one value, if any, is the path of the failure
-	Flag   string     // the flag that Text suggests, if that is all it does
+	Advice hints.Hint // a template used instead of Text; its parameter, if any, is the failed path
+	Flag   string     // the flag that the hint suggests, if it suggests nothing else
 
-	Only spec.Trait // of the commands for which Advice holds; a recipe gets the same errors for its own znodes
+	Only spec.Trait // required command traits; recipes hit the same errors on internal znodes, where the hint would mislead
 }
 
-// For returns the text of the hint for a failure at path, which is "" if it is unknown, of a command with traits.
+// For returns the hint text for a command with the given traits that failed at path. path is "" if unknown.
 func (h Hint) For(traits spec.Trait, path string) string {
 	if traits&h.Only != h.Only {
 		return ""
@@ -167,8 +168,7 @@ func (h Hint) For(traits spec.Trait, path string) string {
 	return h.Text + h.Advice.With(path)
 }
 
-// Of returns the exit code and the hint of err: by its kind, or else in the
-// table of outcomes.
+// Of returns the exit code and hint for err. It checks the error's type first, then the outcomes table.
 func Of(err error) (code int, hint Hint) {
 	if bad, ok := errors.AsType[*failure.UsageError](err); ok {
 		return exit.Usage, Hint{Text: bad.Hint}
@@ -182,7 +182,7 @@ func Of(err error) (code int, hint Hint) {
 	if _, ok := errors.AsType[*localcluster.StartError](err); ok {
 		return exit.Unavailable, Hint{}
 	}
-	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // its message has the remedy
+	if bad, ok := errors.AsType[*kerberos.Error](err); ok { // the message already includes a hint
 		return kerberosCode(bad), Hint{}
 	}
 	for _, o := range outcomes {
@@ -212,8 +212,8 @@ func kerberosCode(err *kerberos.Error) int {
 // others, the worst first. Codes that are not listed come last.
 var severity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
 
-// Worst returns the exit code of a command that has ended with all of codes, one for each part of its
-// work. Without any it is 0.
+// Worst combines the exit codes of a command's steps into the most severe one. It returns 0 if codes is
+// empty.
 func Worst(codes []int) int {
 	if len(codes) == 0 {
 		return 0

@@ -1,4 +1,4 @@
-// Package statrecord shows the Stat of a znode.
+// Package statrecord formats a znode's Stat for display.
 package statrecord
 
 import (

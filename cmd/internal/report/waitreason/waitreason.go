@@ -22,7 +22,7 @@ const (
 	interval   = 3 * time.Second
 )
 
-// Reason returns why a wait goes on, or "" if there is nothing to say.
+// Reason returns why a command is still waiting, or "" if there is nothing to report.
 type Reason func(context.Context) (string, error)
 
 // Report passes the reason to notice whenever it changes, until stop is called. It ignores errors: the wait
@@ -48,7 +48,7 @@ func Report(reason Reason, notice func(string)) (stop func()) {
 	}
 }
 
-// NoWorker is the reason of a wait for the tasks of a pool without workers.
+// NoWorker returns a Reason that reports when a pool has no workers.
 func NoWorker(conn *ops.Conn, pool string) Reason {
 	return func(ctx context.Context) (string, error) {
 		stat, err := conn.Stat(ctx, ops.Join(pool, recipelayout.PoolWorkers))
@@ -59,10 +59,10 @@ func NoWorker(conn *ops.Conn, pool string) Reason {
 	}
 }
 
-// holdersNamed limits the length of a message.
+// maxHoldersListed limits the number of permit holders listed in a message.
 const holdersNamed = 10
 
-// PermitHolders is the reason of a wait for a permit.
+// PermitHolders returns a Reason that lists the current holders of a semaphore.
 func PermitHolders(conn *ops.Conn, semaphore string) Reason {
 	return func(ctx context.Context) (string, error) {
 		_, holders, _, err := recipes.Permits(ctx, conn, semaphore)
