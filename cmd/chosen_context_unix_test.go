@@ -77,7 +77,7 @@ func TestWorkThatOutlastsSessionsNamesTheChosenContextOnce(t *testing.T) {
 			words[i] = strconv.Itoa(os.Getpid())
 		}
 		said := run(s.endless, words...)
-		if n := strings.Count(said, "this works on context staging"); n > 1 || (n == 1) != names {
+		if n := strings.Count(said, "using context staging"); n > 1 || (n == 1) != names {
 			t.Errorf("%q names the context %d times: %s", words, n, said)
 		}
 	}

@@ -79,7 +79,7 @@ func flagsAlone(a *cli.App, root *cobra.Command) error {
 	} else if root.Flags().Changed("auth") {
 		hint = addIdentity.With()
 	}
-	return &cli.UsageError{Reason: "a command is missing, and a flag lasts only for its line", Hint: hint}
+	return &cli.UsageError{Reason: "a command is missing: flags do not carry over to later lines", Hint: hint}
 }
 
 // App is the input, output and settings of one command line.

@@ -57,7 +57,7 @@ func TestPastedTextIsData(t *testing.T) {
 		{"say /a " + paste("x\ty"), "said [/a|x\ty]"},
 		{paste("say /a {\r\t\"b\": 1\r}\r"), "said [/a|{\r\n\t\"b\": 1\r\n}]"},
 		{paste("exit\r") + "\x03say alive", "said [alive]"},
-		{paste("exit\rsay a\"b\"c"), "two meanings"},
+		{paste("exit\rsay a\"b\"c"), "are ambiguous"},
 		{"exit " + paste(strings.Repeat("x", maxLine+9000)), "the line is dropped"},
 		{paste("say a \\\r  b"), "said [a|b]"},
 		{"say alive", "said [alive]"},

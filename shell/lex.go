@@ -340,13 +340,13 @@ func (w *wordReader) meaning(text string) (string, *SyntaxError) {
 	case w.dangling:
 		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
 	case raw[0] == '#':
-		return text, w.ambiguous("a comment has a space after its #", raw, "")
+		return text, w.ambiguous("a comment needs a space after #, and a value needs quotes", raw, "")
 	case w.misplaced >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
-		return text, w.ambiguous("quotes and backslashes inside a word have two meanings", raw, text)
+		return text, w.ambiguous("quotes and backslashes inside a word are ambiguous", raw, text)
 	case !w.needlessBackslash && w.doubled && !w.quoted && !w.usefulBackslash && strings.HasPrefix(raw, `\\`) && !strings.HasPrefix(raw, `\\\`):
-		return text, w.ambiguous("two backslashes before a name have two meanings", raw, text)
+		return text, w.ambiguous("two backslashes before a name are ambiguous", raw, text)
 	case !w.first && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
-		return text, w.ambiguous("a ; at the end of a line has two meanings", raw+";", raw)
+		return text, w.ambiguous("a ; at the end of a line is ambiguous", raw+";", raw)
 	case w.needlessBackslash: // as in C:\temp
 		return raw, nil
 	}

@@ -54,7 +54,7 @@ func parse(line string) ([]command, error) {
 		case c.empty():
 			return nil, &SyntaxError{Column: t.from + 1, Reason: "a command is missing before " + t.text}
 		case t.text == "<":
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "< does nothing in this shell; --file reads a file, and in quotes it is a word like others"}
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "< is not supported in this shell; use --file to read a file, or quote < to pass it literally"}
 		case toSystem[t.text] != "":
 			var err error
 			if c.system, i, err = forSystem(line, tokens, i); err != nil {

@@ -181,9 +181,9 @@ func (s *Shell) checkSupported(commands []command) error {
 	for _, c := range commands {
 		switch {
 		case c.background && s.Start == nil:
-			return &SyntaxError{Column: 1, Reason: "nothing runs in the background here"}
+			return &SyntaxError{Column: 1, Reason: "background commands are not supported here"}
 		case c.system != "" && s.System == nil, (c.system != "" || c.document != nil) && len(c.words) > 0 && s.Redirect == nil:
-			return &SyntaxError{Column: 1, Reason: "lines cannot redirect here"}
+			return &SyntaxError{Column: 1, Reason: "redirection is not supported here"}
 		}
 	}
 	return nil
@@ -385,7 +385,7 @@ func (s *Shell) noHistory(err error) {
 		return
 	}
 	s.warnedNoHistory = true
-	s.notice("the history ends with this shell: " + err.Error())
+	s.notice("cannot save the history: " + err.Error())
 }
 
 func (s *Shell) notice(text string) {

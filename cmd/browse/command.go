@@ -43,10 +43,10 @@ the commands. If a stray word may have asked for a change, only Tab followed by 
 		Annotations: spec.Reads(spec.Znode.Optional()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !a.CanPrompt() || !a.Terminal {
-				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "it needs a terminal", Hint: printTree.With(a.Paths(args)[0])}}
+				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this command needs a terminal", Hint: printTree.With(a.Paths(args)[0])}}
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
-				return cli.UsageErrorf(cmd, "--trace writes where browse draws")
+				return cli.UsageErrorf(cmd, "--trace cannot be used with browse: its output would overwrite the screen")
 			}
 			if a.Shell.Getenv("TERM") == "dumb" {
 				return &cli.Failure{Op: "browse", Err: &cli.UsageError{Reason: "this terminal cannot move the cursor (TERM=dumb)", Hint: printTree.With(a.Paths(args)[0])}}

@@ -36,7 +36,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 	}
 	for i := 0; i < len(args) && err == nil; i++ {
 		if args[i] == "!" && declared.KindAt(i) == spec.Pattern && len(args) > 1 && !l.OnlyReads {
-			return UsageErrorf(cmd, "! excludes nothing here: only find takes it, before a condition, and ./! is the znode of that name")
+			return UsageErrorf(cmd, "only find supports ! for negation; use ./! for a znode of that name")
 		}
 		args[i], err = l.resolve(declared.KindAt(i), args[i])
 	}
@@ -59,7 +59,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 
 // rejectDash rejects "-" as an output file or directory. The user would expect output on stdout and get none.
 func refuseDash(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
-	const reason = `this cannot be written to stdout; ./- is the file or folder with the name "-"`
+	const reason = `this output cannot be written to stdout; use ./- for a file or directory named "-"`
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
 		if args[last] == "-" || (args[last] == "@-" && declared.KindAt(last) == spec.Location) {
 			return UsageErrorf(cmd, "%s: %s", args[last], reason)

@@ -15,7 +15,7 @@ import (
 func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	flags := cmd.Flags()
 	if !flags.Changed("servers") {
-		return config.Context{}, UsageErrorf(cmd, "--servers is missing: it names the ensemble")
+		return config.Context{}, UsageErrorf(cmd, "--servers is required")
 	}
 	servers, chroot, err := ops.ParseServers(a.Line.Ensemble.Servers)
 	if err != nil {

@@ -52,7 +52,7 @@ func (a *App) fence(cmd *cobra.Command) error {
 	nodes := a.EnclosingLocks()
 	if len(nodes) == 0 {
 		return &Failure{Op: CommandName(cmd), Err: &UsageError{
-			Reason: "--fenced: this process runs under no lock", Hint: runUnderLock.With(),
+			Reason: "--fenced: this process is not running under a lock", Hint: runUnderLock.With(),
 		}}
 	}
 	ctx := cmd.Context()

@@ -35,7 +35,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return runner.ErrUnsupported
 	}
 	if !cmd.Flags().Changed("pid") {
-		return UsageErrorf(cmd, "want --pid, the process to hold it for; --pid $$ is the script itself")
+		return UsageErrorf(cmd, "--pid is required; use --pid $$ to hold until the script exits")
 	}
 	if !hold.Lives(h.PID) {
 		return UsageErrorf(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)

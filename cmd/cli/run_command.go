@@ -30,7 +30,7 @@ func (a *App) RunsCommand(cmd *cobra.Command, most int, run func(cmd *cobra.Comm
 		paths, argv, err := CutAtDash(cmd, args)
 		if line := cmd.Flags().Lookup(shellLineFlag); line != nil && line.Changed {
 			if argv != nil {
-				return UsageErrorf(cmd, "-c and a command after -- exclude each other")
+				return UsageErrorf(cmd, "specify either -c or a command after --, not both")
 			}
 			if len(paths) > 1 { // as in 'lock run /l su app -c LINE', which would run LINE as the caller
 				return UsageErrorf(cmd, "-c takes one PATH; if %q begins the command, put -- before it", paths[1])

@@ -35,7 +35,7 @@ func (a *App) newSessions() *target.Sessions {
 func (a *App) nameChosenEnsemble() {
 	// Not advice: the message mentions 'context use' only as the cause.
 	if a.Line.chosenBefore && !a.Answerable {
-		a.Notice("this works on " + a.Line.Target.Label() + ", which 'context use' has chosen; --context names it in scripts")
+		a.Notice("using " + a.Line.Target.Label() + ", selected by 'context use'; pass --context in scripts")
 		a.Line.chosenBefore = false // print the notice only once
 	}
 }

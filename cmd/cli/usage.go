@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -106,7 +107,10 @@ func (a *App) FlagError(cmd *cobra.Command, err error) error {
 func invalidValue(flag *pflag.Flag, value string, why error) string {
 	switch flag.Value.Type() {
 	case "int", "int32", "int64", "uint", "uint64", "count":
-		return fmt.Sprintf("%q is not a number that fits", value)
+		if errors.Is(why, strconv.ErrRange) || token.IsNumber(value) {
+			return fmt.Sprintf("%q is out of range", value)
+		}
+		return fmt.Sprintf("must be an integer, got %q", value)
 	case "bool":
 		return fmt.Sprintf("%q is neither true nor false", value)
 	case "secret": // the value may be the secret itself

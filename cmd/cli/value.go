@@ -74,7 +74,7 @@ func (a *App) checkMarkedValue(cmd *cobra.Command, path, value string) error {
 	if info, err := os.Stat(a.LocalPath(name)); err != nil || !info.Mode().IsRegular() {
 		return nil //nolint:nilerr // without such a file it is text
 	}
-	reason, hint := "the value "+value+" is text, and not the file", "--file "+shellquote.Word(name)+" reads the file"
+	reason, hint := "the value "+value+" is literal text, not a file reference", "--file "+shellquote.Word(name)+" reads the file"
 	if !a.CanPrompt() {
 		a.Warn(Label(CommandName(cmd), path) + reason + "; " + hint)
 		return nil
@@ -108,7 +108,7 @@ func (a *App) MaxValue(ctx context.Context) int {
 func bounded(r io.Reader, limit int) ([]byte, error) {
 	data, err := plaintext.ReadAll(r, limit)
 	if errors.Is(err, plaintext.ErrTooLarge) {
-		return nil, fmt.Errorf("%w: it has more than the %d bytes that a server takes in a request", ops.ErrTooLarge, limit)
+		return nil, fmt.Errorf("%w: the value exceeds the request limit of %d bytes", ops.ErrTooLarge, limit)
 	}
 	return data, err
 }

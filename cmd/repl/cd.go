@@ -26,7 +26,7 @@ Without PATH it goes to the root, and "-" goes back.`,
 			to := "/"
 			switch {
 			case len(args) == 1 && args[0] == "-" && a.Shell.PreviousDir == "":
-				return cli.UsageErrorf(cmd, "there is no directory before this one")
+				return cli.UsageErrorf(cmd, "no previous directory")
 			case len(args) == 1 && args[0] == "-":
 				to = a.Shell.PreviousDir
 			case len(args) == 1:

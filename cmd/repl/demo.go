@@ -38,16 +38,16 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 		Annotations: spec.LocalCluster(spec.Topic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
-				return cli.UsageErrorf(cmd, "this is a shell already")
+				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 			if a.Line.Ensemble.Count() > 0 {
-				return cli.UsageErrorf(cmd, "demo makes an ensemble of its own: --servers, --cluster and --context do not go with it")
+				return cli.UsageErrorf(cmd, "demo starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			}
 			if wanted.Size < 1 {
 				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
 			}
 			if empty && locationflags.HasSeed(cmd) {
-				return cli.UsageErrorf(cmd, "--empty and --seed are both given")
+				return cli.UsageErrorf(cmd, "--empty and --seed cannot be used together")
 			}
 			typed := a.CanPrompt() && a.Terminal
 			source, err := locationflags.OpenSeed(cmd.Context(), a, cmd, &wanted)

@@ -49,7 +49,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 		Annotations: spec.Local(spec.ExitsLikeAnyCommand(), spec.Topic("keys")),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.InShell {
-				return cli.UsageErrorf(cmd, "this is a shell already")
+				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 			a.KeepEnsemble()
 			a.Line.Ensemble = cli.Ensemble{} // 'use' may choose another

@@ -157,7 +157,7 @@ func TestShellSaysWhyItForgets(t *testing.T) {
 	w.Shows("pwd\n/\n")
 	w.Send("exit\r")
 	w.Ends()
-	if n := strings.Count(w.Text(), "the history ends with this shell"); n != 1 {
+	if n := strings.Count(w.Text(), "cannot save the history"); n != 1 {
 		t.Errorf("it is said %d times", n)
 	}
 }

@@ -28,7 +28,7 @@ It stops at the first line that fails, with its status.`,
 		Annotations: spec.Local(spec.File, spec.ShellOnly, spec.ExitsLikeAnyCommand()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if a.Shell.Sources == maxSources {
-				return cli.UsageErrorf(cmd, "%s: %d files source each other", args[0], maxSources)
+				return cli.UsageErrorf(cmd, "%s: source is nested more than %d levels deep", args[0], maxSources)
 			}
 			f, err := input.Open(cmd.Context(), args[0])
 			if err != nil {

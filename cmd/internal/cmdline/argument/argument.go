@@ -102,9 +102,9 @@ func (r Reader) checkRelative(arg string) error {
 	case onDisk && !r.OnlyReads && (isSpelledAsFile(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
 		return refuse(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
 	case marked && isSpelledAsFile(file) && exists(userdir.Expand(r.Getenv, file)):
-		return refuse(arg, "that is a local file, and a znode belongs here", "")
+		return refuse(arg, "expected a znode, got a local file", "")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
-		return refuse(arg, "the path after a context begins with /", "type "+name+":/; ")
+		return refuse(arg, "a context must be followed by an absolute path", "type "+name+":/; ")
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func asZnode(arg string) string { return "./" + arg + " is the znode of that nam
 func (r Reader) File(arg string) (string, error) {
 	if prefix, _, found := CutEnsemble(arg); found && !exists(prefix) && r.isContext(strings.TrimSuffix(prefix, ":")) {
 		return "", &failure.UsageError{
-			Reason: arg + ": that is a znode of a context, and a local file belongs here", Hint: copyInstead.With(),
+			Reason: arg + ": expected a local file, got a znode in a context", Hint: copyInstead.With(),
 		}
 	}
 	if name, marked := strings.CutPrefix(arg, "@"); marked && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {

@@ -25,11 +25,11 @@ func OpenSeed(ctx context.Context, a *cli.App, cmd *cobra.Command, wanted *local
 	name, _ := cmd.Flags().GetString("seed") // AddSeed has defined it
 	switch {
 	case !HasSeed(cmd) && cmd.Flags().Changed("at"):
-		return nil, cli.UsageErrorf(cmd, "--at is for --seed disk:DIR")
+		return nil, cli.UsageErrorf(cmd, "--at requires --seed disk:DIR")
 	case !HasSeed(cmd):
 		return &seed.Seed{}, nil
 	case name == "":
-		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a folder, CONTEXT:/PATH or disk:DIR")
+		return nil, cli.UsageErrorf(cmd, "--seed is empty: want a file, a directory, CONTEXT:/PATH or disk:DIR")
 	}
 	return seed.Open(ctx, Env(a, cmd), name, wanted)
 }

@@ -44,7 +44,7 @@ func (k Key) On(e target.Ensemble) Key {
 }
 
 // ErrInBackground is returned when a background job runs a command that needs the shell's own state.
-var ErrNotHere = &failure.UsageError{Reason: "this works on the shell's own session, so not in the background", Hint: "leave out the &"}
+var ErrNotHere = &failure.UsageError{Reason: "this command needs the shell's own session and cannot run in the background", Hint: "leave out the &"}
 
 // Set holds the watches of one shell. Only the goroutine that runs the shell's commands calls its methods.
 type Set struct {
