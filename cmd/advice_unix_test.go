@@ -143,7 +143,7 @@ func TestAdviceOfDoctorOnOldZnodes(t *testing.T) {
 	}
 	var said string
 	for _, f := range report.Findings {
-		said += hints.Address(f.Advice, []string{"--servers", servers}) + "\n"
+		said += hints.WithTargetFlags(f.Advice, []string{"--servers", servers}) + "\n"
 	}
 	if holder := hinttest.Follow(t, "doctor.showHolder", said); !strings.Contains(holder, "holds") {
 		t.Errorf("it names no holder: %s", holder)

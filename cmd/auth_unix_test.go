@@ -18,7 +18,7 @@ func TestInterruptedQuestion(t *testing.T) {
 	w := cmdtest.Open(t, "--servers", "127.0.0.1:1", "--auth", "digest", "exists", "/")
 	w.Expect("digest secret: ")
 	w.Send("\x03")
-	w.EndsClean(130)
+	w.ExpectCleanExit(130)
 }
 
 // TestProtectedContextNeedsYes: off a terminal a protected context is written to with --yes, and not without.

@@ -35,7 +35,7 @@ func commandsFor(a *cli.App, root *cobra.Command) catalog.List {
 	if at < 0 {
 		return all
 	}
-	name := zkcompat.Ours(a.Line.Words[at])[0]
+	name := zkcompat.NativeWords(a.Line.Words[at])[0]
 	if i := slices.IndexFunc(all, func(e catalog.Entry) bool { return e.Name == name }); i >= 0 {
 		return all[i : i+1]
 	}

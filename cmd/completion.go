@@ -98,7 +98,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	if file && len(list) == 0 {
 		return cli.Reported(exit.No)
 	}
-	answer := strings.Join(t.answers(raw, list), "\n")
+	answer := strings.Join(t.candidates(raw, list), "\n")
 	if answer != "" {
 		answer += "\n"
 	}
@@ -107,7 +107,7 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 }
 
 // candidates formats the suggestions for bash to insert or list. raw is the current word as typed.
-func (t bashLine) answers(raw string, list []shell.Suggestion) []string {
+func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
 	kept, ok := strings.CutSuffix(raw, t.word) // the prefix that bash does not replace
 	if !ok {
 		return nil

@@ -17,9 +17,9 @@ import (
 
 // Help is as wide as the window, within these limits.
 const (
-	minHelpWidth   = 40
-	usualHelpWidth = 80
-	maxHelpWidth   = 100
+	minHelpWidth     = 40
+	defaultHelpWidth = 80
+	maxHelpWidth     = 100
 )
 
 // commandColumn is where the description of a command starts in a list.
@@ -87,7 +87,7 @@ func showHelp(ctx context.Context, a *cli.App, cmd *cobra.Command) error {
 
 func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
 	columns, _ := a.Window()
-	p := helpPage{width: min(max(cmp.Or(columns, usualHelpWidth), minHelpWidth), maxHelpWidth)}
+	p := helpPage{width: min(max(cmp.Or(columns, defaultHelpWidth), minHelpWidth), maxHelpWidth)}
 	fill(&p)
 	return a.Paged(ctx, func(w io.Writer) error {
 		_, err := io.WriteString(w, p.String())

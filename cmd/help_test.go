@@ -29,7 +29,7 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 	t.Parallel()
 	root := Tree()
 	for all := []*cobra.Command{root}; len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		for _, width := range []int{minHelpWidth, usualHelpWidth, maxHelpWidth} {
+		for _, width := range []int{minHelpWidth, defaultHelpWidth, maxHelpWidth} {
 			p := &helpPage{width: width}
 			p.command(all[0])
 			checkWidth(t, all[0].CommandPath(), p)
@@ -37,11 +37,11 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 	}
 	a := cli.New(nil, nil, nil, func(string) string { return "/home/user" }, newRoot)
 	for _, topic := range topics {
-		p := &helpPage{width: usualHelpWidth}
+		p := &helpPage{width: defaultHelpWidth}
 		p.topic(topic, &a, root)
 		checkWidth(t, topic.name, p)
 	}
-	p := &helpPage{width: usualHelpWidth}
+	p := &helpPage{width: defaultHelpWidth}
 	p.command(newRoot(&a))
 	if n := strings.Count(p.String(), "\n"); n > 23 { // the prompt needs a row, too
 		t.Errorf("the first page has %d lines", n)
@@ -72,7 +72,7 @@ func allPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := Topics()
 	for all := Tree().Commands(); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
-		name, p := cli.CommandName(all[0]), helpPage{width: usualHelpWidth}
+		name, p := cli.CommandName(all[0]), helpPage{width: defaultHelpWidth}
 		if all[0].Hidden && all[0].Long == "" {
 			continue
 		}
@@ -153,7 +153,7 @@ func TestHelpPutsTheFlagsOfExamplesFirst(t *testing.T) {
 	c.Flags().Bool("soap", false, "use soap")
 	c.Flags().BoolP("brush", "b", false, "use a brush")
 	c.Flags().StringP("wait", "w", "", "`TIME`: wait this long")
-	p := helpPage{width: usualHelpWidth}
+	p := helpPage{width: defaultHelpWidth}
 	p.command(c)
 	const want = `Wash it.
 

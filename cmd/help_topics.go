@@ -16,7 +16,7 @@ type topic struct {
 	name, title string
 	text        string
 	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds generated content after text
-	concerns    func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.Topic
+	appliesTo   func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.Topic
 	flags       []string                                           // flags documented here instead of on those commands' pages
 }
 
@@ -28,14 +28,14 @@ var topics = []topic{
 	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
 		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
 	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts},
-	{name: "patterns", title: "Paths with * and **", text: patternsHelp, concerns: takes(spec.Pattern)},
+	{name: "patterns", title: "Paths with * and **", text: patternsHelp, appliesTo: takes(spec.Pattern)},
 	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
-		concerns: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
-	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, concerns: hasFlag("no-guard"),
+		appliesTo: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
+	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, appliesTo: hasFlag("no-guard"),
 		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
-	{name: "once", title: "Jobs that must succeed once, or once per period", text: onceHelp, concerns: hasFlag("once-per")},
+	{name: "once", title: "Jobs that must succeed once, or once per period", text: onceHelp, appliesTo: hasFlag("once-per")},
 	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
-	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, concerns: hasFlag("until-empty")},
+	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, appliesTo: hasFlag("until-empty")},
 	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt},
 	{name: "output", title: "Terminals, pipes, JSON and YAML", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
@@ -55,7 +55,7 @@ func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
 func topicsOf(cmd *cobra.Command) []topic {
 	declared := spec.Of(cmd).Topics
 	return slices.DeleteFunc(slices.Clone(topics), func(t topic) bool {
-		return !slices.Contains(declared, t.name) && (t.concerns == nil || !t.concerns(cmd))
+		return !slices.Contains(declared, t.name) && (t.appliesTo == nil || !t.appliesTo(cmd))
 	})
 }
 
@@ -68,7 +68,7 @@ func (p *helpPage) topic(t topic, a *cli.App, root *cobra.Command) {
 	}
 	if t.flags != nil {
 		p.heading("Flags")
-		p.flags(namedFlags(firstCommand(root, t.concerns).Flags(), t.flags))
+		p.flags(namedFlags(firstCommand(root, t.appliesTo).Flags(), t.flags))
 	}
 }
 

@@ -177,14 +177,14 @@ func TestKerberos(t *testing.T) {
 		killed, _ := holder(t, server, "/m", with(alice)...)
 		realm.Stop()
 		for _, l := range []*cmdtest.Process{moved, killed} {
-			clustertest.Until(t, "the ticket has ended", func() bool { return strings.Contains(l.Said(), "needs a new ticket to reconnect") })
+			clustertest.Until(t, "the ticket has ended", func() bool { return strings.Contains(l.OutputSoFar(), "needs a new ticket to reconnect") })
 		}
 
 		proxy.Counts()
 		proxy.Sever()
 		clustertest.Until(t, "the holder logs in again", func() bool { return proxy.Peek()[wire.OpSASL] >= 3 })
 		cmdtest.WriteFile(t, filepath.Join(dir, "end"), "")
-		moved.Ends(0)
+		moved.ExpectExit(0)
 		killed.Signal(syscall.SIGKILL)
 		for _, lock := range []string{"/l", "/m"} {
 			clustertest.Until(t, lock+" is free", func() bool { return len(clustertest.Children(t, observer, lock)) == 0 })

@@ -58,7 +58,7 @@ func TestKilledAtItsFirstWrite(t *testing.T) {
 				return slices.ContainsFunc(writes, func(op wire.Op) bool { return proxy.Peek()[op] > 0 })
 			})
 			l.Signal(syscall.SIGKILL)
-			l.Ends(128 + int(syscall.SIGKILL))
+			l.ExpectExit(128 + int(syscall.SIGKILL))
 			for _, free := range frees {
 				free()
 			}

@@ -19,15 +19,15 @@ func Main(args []string) int {
 	if code, ok := localcluster.Child(); ok {
 		return code
 	}
-	return mainLine(args, false)
+	return runMain(args, false)
 }
 
 // Register the entry point of the holder, the background process that keeps a lock, semaphore permit or group
 // membership on behalf of a script.
-var _ = reexec.Register(subprocess.HolderRole, func() int { return mainLine(os.Args[1:], true) })
+var _ = reexec.Register(subprocess.HolderRole, func() int { return runMain(os.Args[1:], true) })
 
 // runMain runs this process's command line. background is true in a holder process.
-func mainLine(args []string, background bool) int {
+func runMain(args []string, background bool) int {
 	debug.SetGCPercent(200) // most commands exit before a collection is needed
 	defer enableEscapes()()
 	program := cli.New(nil, nil, nil, os.Getenv, newRoot)

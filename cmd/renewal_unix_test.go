@@ -150,8 +150,8 @@ func services(t *testing.T, servers, plain, dir string, flags ...string) map[str
 		t.Helper()
 		clustertest.Until(t, what, func() bool {
 			for name, l := range all {
-				if strings.Contains(l.Said(), "client.pem expired at") {
-					l.Ends(69)
+				if strings.Contains(l.OutputSoFar(), "client.pem expired at") {
+					l.ExpectExit(69)
 					all[name] = cmdtest.Start(t, servers, l.Args[1:]...)
 				}
 			}
@@ -241,9 +241,9 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 		serve(t, plain, dir, fmt.Sprint("spoilt", i), clustertest.Until)
 		clustertest.Until(t, "all are connected", func() bool { return servicesAt(t, secure, dir) >= len(all) })
 		for name, l := range all {
-			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.Said(), bad.warning) })
-			if bad.warning != "" && strings.Count(l.Said(), bad.warning) > 1 {
-				t.Errorf("%s warns again: %s", name, l.Said())
+			clustertest.Until(t, name+" says "+bad.warning, func() bool { return strings.Contains(l.OutputSoFar(), bad.warning) })
+			if bad.warning != "" && strings.Count(l.OutputSoFar(), bad.warning) > 1 {
+				t.Errorf("%s warns again: %s", name, l.OutputSoFar())
 			}
 		}
 	}
@@ -261,8 +261,8 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 
 	doctor := cmdtest.Start(t, servers, append(flags, "doctor", "-o", "json")...)
 	_ = doctor.Wait()
-	if found := strings.Count(doctor.Said(), `"certificate-ends"`); found != 2 {
-		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.Said())
+	if found := strings.Count(doctor.OutputSoFar(), `"certificate-ends"`); found != 2 {
+		t.Errorf("doctor warns of %d certificates; want the client's and the server's: %s", found, doctor.OutputSoFar())
 	}
 	ca.issue(t, client, -time.Minute)
 	if got := cmdtest.Run(t, 69, servers, append(flags, "ls", "/")...); !strings.Contains(got, client+" expired at") {
@@ -283,11 +283,11 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 	r.Close()
 	r.cut()
 	for name, l := range all {
-		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.Said(), "connection refused") })
+		clustertest.Until(t, name+" says why", func() bool { return strings.Contains(l.OutputSoFar(), "connection refused") })
 	}
 	for name, l := range all { // sessions last ten minutes
 		l.Signal(syscall.SIGTERM)
-		defer l.Ends(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
+		defer l.ExpectExit(map[bool]int{false: 143, true: 0}[name == "queue" || name == "pool"])
 	}
 }
 
@@ -309,7 +309,7 @@ func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
 	cmdtest.WriteFile(t, dir+"/end", "")
 	time.Sleep(longerThanALeavingWorkerWaits)
 	proxy.Open()
-	worker.Ends(0)
+	worker.ExpectExit(0)
 	if got := cmdtest.Run(t, 0, server, "pool", "wait", "/p", "--text", "-w", "0"); got != "result\n" {
 		t.Errorf("the result is %q", got)
 	}

@@ -58,7 +58,7 @@ func newRoot(a *cli.App) *cobra.Command {
 			return newVersion(a).RunE(cmd, nil)
 		}
 		if a.Shell.InShell && cmd.Flags().NFlag() > 0 {
-			return flagsAlone(a, cmd)
+			return missingCommandError(a, cmd)
 		}
 		return showHelp(cmd.Context(), a, cmd)
 	}
@@ -72,7 +72,7 @@ const (
 
 // missingCommandError returns the error for a shell line that has flags but no command. The user probably
 // expects the flags to apply to later lines, which they do not.
-func flagsAlone(a *cli.App, root *cobra.Command) error {
+func missingCommandError(a *cli.App, root *cobra.Command) error {
 	hint := "put the flag on a command, or start the shell with it"
 	if a.Line.Ensemble.Count() > 0 {
 		hint = switchEnsemble.With()
@@ -100,7 +100,7 @@ func Topics() map[string]string {
 	a := cli.New(nil, nil, nil, func(string) string { return "" }, newRoot)
 	root, pages := newRoot(&a), map[string]string{}
 	for _, t := range topics {
-		p := helpPage{width: usualHelpWidth}
+		p := helpPage{width: defaultHelpWidth}
 		p.topic(t, &a, root)
 		pages[t.name] = p.String()
 	}

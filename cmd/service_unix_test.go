@@ -34,12 +34,12 @@ func TestReloadEndsNeitherStandbyNorRejoin(t *testing.T) {
 	cmdtest.AwaitContenders(t, c, "/e", 2)
 	l.Signal(syscall.SIGHUP)
 	cmdtest.Release(t, leader)
-	terms := func() int { return strings.Count(l.Said(), "leads") }
+	terms := func() int { return strings.Count(l.OutputSoFar(), "leads") }
 	clustertest.Until(t, "the standby leads", func() bool { return terms() >= 1 })
 	l.Signal(syscall.SIGHUP)
 	clustertest.Until(t, "it leads again", func() bool { return terms() >= 2 })
 	l.Signal(syscall.SIGTERM)
-	l.Ends(143)
+	l.ExpectExit(143)
 }
 
 func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {

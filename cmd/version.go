@@ -12,7 +12,7 @@ import (
 )
 
 // buildInfo describes how this binary was built.
-type build struct {
+type buildInfo struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision,omitempty"`
 	Go       string `json:"go"`
@@ -29,7 +29,7 @@ func newVersion(a *cli.App) *cobra.Command {
 		GroupID:     cli.GroupMore,
 		Annotations: spec.Local(),
 		RunE: func(*cobra.Command, []string) error {
-			b := thisBuild()
+			b := readBuildInfo()
 			return a.Print(render.Record{Value: b, Fields: []render.Field{
 				{Name: "version", Value: b.Version}, {Name: "revision", Value: b.Revision}, {Name: "go", Value: b.Go}, {Name: "platform", Value: b.Platform},
 			}})
@@ -38,8 +38,8 @@ func newVersion(a *cli.App) *cobra.Command {
 }
 
 // readBuildInfo returns the version information embedded in the binary.
-func thisBuild() build {
-	b := build{Version: "dev", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+func readBuildInfo() buildInfo {
+	b := buildInfo{Version: "dev", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return b

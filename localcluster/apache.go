@@ -35,7 +35,7 @@ func (apache) check(dist string) error {
 
 // prepare writes the files that a server reads at its start: zoo.cfg, myid, and a configuration for each
 // logging library that distributions come with.
-func (apache) prepare(m member) error {
+func (apache) prepare(m nodeConfig) error {
 	data := filepath.Join(m.dir, "data")
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
@@ -103,7 +103,7 @@ log4j.appender.OUT.layout.ConversionPattern=%d %-5p %c{1} %m%n
 // The heap size is the default of those scripts. The system properties remove container and TTL znodes as
 // quickly as the embedded engine does, and make a server that missed an election result retry within a
 // second. By default that backoff doubles up to a minute.
-func (apache) command(m member, _ []*os.File) (*exec.Cmd, []byte, error) {
+func (apache) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, error) {
 	java, err := javaPath()
 	if err != nil {
 		return nil, nil, err

@@ -22,7 +22,7 @@ const stopToMove hints.Hint = "it can move after `zooctl cluster down {name} --k
 type Cluster struct {
 	name  string
 	dir   string
-	owner *owner // set for a temporary cluster
+	owner *supervisorHandle // set for a temporary cluster
 }
 
 // Up creates a cluster, or restarts it with its existing data, and returns when it is ready. already reports
@@ -42,7 +42,7 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	var st *Status
 	err = pollUntil(ctx, func() (bool, error) {
 		st, already, err = up(ctx, dir, spec)
-		if errors.Is(err, errHeld) { // another process is starting or stopping the cluster
+		if errors.Is(err, errClusterLocked) { // another process is starting or stopping the cluster
 			return false, nil
 		}
 		return true, err
@@ -66,7 +66,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 		if spec.AnyPorts {
 			fresh.Avoid = []int{firstPort}
 		}
-		st, err = launchLasting(ctx, spec, fresh)
+		st, err = launchPersistent(ctx, spec, fresh)
 		return st, false, err
 	}
 	if err != nil {
@@ -75,7 +75,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	if err := known.match(spec); err != nil {
 		return nil, false, err
 	}
-	next, moved, err := known.movedTo(spec)
+	next, moved, err := known.withAddresses(spec)
 	if err != nil {
 		return nil, false, err
 	}
@@ -83,7 +83,7 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	switch {
 	case errors.Is(err, ErrNotRunning):
 		next.Dist = cmp.Or(absolute(spec.Dist), next.Dist)
-		st, err = launchLasting(ctx, spec, supervisorInput{Dir: dir, State: next})
+		st, err = launchPersistent(ctx, spec, supervisorInput{Dir: dir, State: next})
 		return st, false, err
 	case err != nil:
 		return nil, false, err
@@ -96,8 +96,8 @@ func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, e
 	return st, true, nil
 }
 
-// launchLasting starts and seeds a cluster that outlives this process.
-func launchLasting(ctx context.Context, spec Spec, o supervisorInput) (*Status, error) {
+// launchPersistent starts and seeds a cluster that outlives this process.
+func launchPersistent(ctx context.Context, spec Spec, o supervisorInput) (*Status, error) {
 	own, st, err := launch(ctx, o)
 	if err != nil {
 		return nil, withPortOwner(err, o.Dir, o.State.Ports)
@@ -105,7 +105,7 @@ func launchLasting(ctx context.Context, spec Spec, o supervisorInput) (*Status, 
 	if st, err = own.seed(ctx, spec, st); err != nil {
 		return nil, err
 	}
-	own.release()
+	own.detach()
 	return st, nil
 }
 
@@ -160,7 +160,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := spec.withDefaults(); err != nil {
 		return nil, Status{}, err
 	}
-	if err := removeDetached(); err != nil {
+	if err := removeOrphaned(); err != nil {
 		return nil, Status{}, err
 	}
 	dir, err := dirOf(spec.Name)
@@ -184,9 +184,9 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	return &Cluster{spec.Name, dir, own}, *st, nil
 }
 
-// removeDetached removes the files of attached clusters whose supervisor was killed.
-func removeDetached() error {
-	all, err := names()
+// removeOrphaned removes the files of attached clusters whose supervisor was killed.
+func removeOrphaned() error {
+	all, err := clusterNames()
 	for _, name := range all {
 		dir, err := dirOf(name)
 		if err != nil {
@@ -226,7 +226,7 @@ func Open(name string) (*Cluster, error) {
 // List returns the current user's clusters, running or not, sorted by name. If a cluster's state cannot be
 // read, [Status.Problem] gives the reason.
 func List(ctx context.Context) ([]Status, error) {
-	all, err := names()
+	all, err := clusterNames()
 	if err != nil {
 		return nil, err
 	}
@@ -312,7 +312,7 @@ func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error)
 // process to exit.
 func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if c.owner != nil {
-		return errors.Join(c.owner.end(ctx), removeDir(c.dir)) // removeDir cleans up if the supervisor was killed
+		return errors.Join(c.owner.shutdown(ctx), removeDir(c.dir)) // removeDir cleans up if the supervisor was killed
 	}
 	op := "down"
 	if keepData {
@@ -328,7 +328,7 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 		}
 		// A supervisor that is starting or stopping still holds the lock.
 		l, err := lockDir(c.dir)
-		if errors.Is(err, errHeld) {
+		if errors.Is(err, errClusterLocked) {
 			return false, nil
 		}
 		if err != nil {

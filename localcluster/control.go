@@ -25,10 +25,10 @@ type request struct {
 }
 
 // maxRequestSize is the size limit for a request, in bytes.
-const requestLimit = 64 << 10
+const maxRequestSize = 64 << 10
 
-// answerAll accepts requests until the socket is closed.
-func (s *supervisor) answerAll(ctx context.Context) {
+// acceptRequests accepts requests until the socket is closed.
+func (s *supervisor) acceptRequests(ctx context.Context) {
 	for {
 		c, err := s.control.Accept()
 		if err != nil {
@@ -47,12 +47,12 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 		return
 	}
 	var r request
-	if err := json.NewDecoder(io.LimitReader(c, requestLimit)).Decode(&r); err != nil {
+	if err := json.NewDecoder(io.LimitReader(c, maxRequestSize)).Decode(&r); err != nil {
 		_ = c.Close() // the caller disconnected or is not zooctl
 		return
 	}
 	err := s.handle(ctx, r)
-	rep := supervisorReport{Fault: faultOf(err)}
+	rep := supervisorReport{Fault: toWireError(err)}
 	if down := r.Op == "down" || r.Op == "keep"; err == nil && !down {
 		rep.Status = s.status(ctx)
 	} else if down {
@@ -69,9 +69,9 @@ func (s *supervisor) handle(ctx context.Context, r request) error {
 	case "status":
 		return nil
 	case "down":
-		return s.end(true)
+		return s.shutdown(true)
 	case "keep":
-		return s.end(false)
+		return s.shutdown(false)
 	}
 	select {
 	case s.operationToken <- struct{}{}:
@@ -139,8 +139,8 @@ func (s *supervisor) restart(n *node) (err error) {
 		return s.launch(n, nil)
 	}
 	addrs := []string{address(n.host, n.port), n.peers[n.id-1].Addr}
-	if n.secure != 0 {
-		addrs = append(addrs, address(n.host, n.secure))
+	if n.securePort != 0 {
+		addrs = append(addrs, address(n.host, n.securePort))
 	}
 	var bound []net.Listener
 	defer func() { closeAll(bound) }()

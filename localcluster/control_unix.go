@@ -18,16 +18,16 @@ import (
 
 // maxSocketPath is a Unix socket path length, in bytes, that all systems support. macOS allows 104, including
 // the terminating NUL.
-const socketLimit = 100
+const maxSocketPath = 100
 
 // withControlPath calls use with a path to the control socket that fits maxSocketPath. A longer path is
 // shortened through a symlink in a temporary directory that only this user can write to.
-func atControl(dir string, use func(path string) error) error {
-	if file := controlFile(dir); len(file) <= socketLimit {
+func withControlPath(dir string, use func(path string) error) error {
+	if file := controlFile(dir); len(file) <= maxSocketPath {
 		return use(file)
 	}
 	base := os.TempDir()
-	if len(base) > socketLimit/2 {
+	if len(base) > maxSocketPath/2 {
 		base = "/tmp"
 	}
 	tmp, err := os.MkdirTemp(base, "zooctl-link-")
@@ -48,7 +48,7 @@ func listenControl(dir string) (control net.Listener, err error) {
 	if err := removeControl(dir); err != nil {
 		return nil, err
 	}
-	err = atControl(dir, func(path string) error {
+	err = withControlPath(dir, func(path string) error {
 		l, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
 		if err != nil {
 			return err
@@ -74,12 +74,12 @@ func checkCaller(c net.Conn) error {
 // user, who may have created the directory to impersonate the supervisor.
 func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	var c net.Conn
-	err := atControl(dir, func(path string) (err error) {
+	err := withControlPath(dir, func(path string) (err error) {
 		c, err = new(net.Dialer).DialContext(ctx, "unix", path)
 		return err
 	})
 	if isAbsent(err) {
-		c, err = dialReleased(ctx, dir)
+		c, err = dialLegacy(ctx, dir)
 	}
 	switch {
 	case isAbsent(err):
@@ -106,9 +106,9 @@ func isAbsent(err error) bool {
 
 // dialLegacy connects to a supervisor started by an earlier release. If the cluster directory has a long
 // path, such a supervisor listens in the runtime directory of its login session.
-func dialReleased(ctx context.Context, dir string) (c net.Conn, err error) {
+func dialLegacy(ctx context.Context, dir string) (c net.Conn, err error) {
 	err = os.ErrNotExist
-	if len(controlFile(dir)) <= socketLimit {
+	if len(controlFile(dir)) <= maxSocketPath {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(dir))

@@ -19,7 +19,7 @@ import (
 // controlEndpoint is the content of the control file. Any user can connect to the supervisor's TCP port, or
 // listen on it after the supervisor exits. Both ends therefore authenticate with passwords from this file,
 // which only its owner can read.
-type rendezvous struct {
+type controlEndpoint struct {
 	Address    string `json:"address"`
 	Caller     string `json:"caller"`     // the password that a caller sends
 	Supervisor string `json:"supervisor"` // the password that the supervisor sends back
@@ -27,17 +27,17 @@ type rendezvous struct {
 
 type controlListener struct {
 	net.Listener
-	rendezvous
+	controlEndpoint
 }
 
 type controlConn struct {
 	net.Conn
-	rendezvous
+	controlEndpoint
 }
 
 func (l controlListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return controlConn{c, l.rendezvous}, err
+	return controlConn{c, l.controlEndpoint}, err
 }
 
 // listenControl opens the supervisor's port, with new passwords.
@@ -46,7 +46,7 @@ func listenControl(dir string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := rendezvous{l.Addr().String(), rand.Text(), rand.Text()}
+	r := controlEndpoint{l.Addr().String(), rand.Text(), rand.Text()}
 	text, _ := json.Marshal(r) // cannot fail for strings
 	return controlListener{l, r}, atomicfile.WriteNoFollow(controlFile(dir), text)
 }
@@ -74,12 +74,12 @@ func readPassword(from io.Reader, password string) error {
 
 // handshakeTimeout limits the password exchange, in case an unrelated program that never replies has taken
 // the port of a killed supervisor.
-const greetingTime = 30 * time.Second
+const handshakeTimeout = 30 * time.Second
 
 // dialControl connects to the supervisor of the cluster in dir.
 func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	var text []byte
-	err := atomicfile.WhenClosed(func() (err error) { // a file that is being deleted cannot be opened
+	err := atomicfile.RetryIfInUse(func() (err error) { // a file that is being deleted cannot be opened
 		if err = checkOwner(controlFile(dir)); err == nil {
 			text, err = os.ReadFile(controlFile(dir))
 		}
@@ -91,7 +91,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	var r rendezvous
+	var r controlEndpoint
 	if json.Unmarshal(text, &r) != nil { // a corrupt file left by a system crash
 		return nil, ErrNotRunning
 	}
@@ -102,7 +102,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	greeting, cancel := context.WithTimeout(ctx, greetingTime)
+	greeting, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	defer context.AfterFunc(greeting, func() { _ = c.Close() })()
 	if _, err = io.WriteString(c, r.Caller); err == nil {

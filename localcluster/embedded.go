@@ -20,10 +20,10 @@ import (
 // embedded is the engine that runs zooctl's built-in server.
 type embedded struct{}
 
-func (embedded) check(string) error     { return nil }
-func (embedded) inheritsSockets() bool  { return inheritsFiles }
-func (embedded) checkLinkFaults() error { return nil }
-func (embedded) prepare(member) error   { return nil }
+func (embedded) check(string) error       { return nil }
+func (embedded) inheritsSockets() bool    { return inheritsFiles }
+func (embedded) checkLinkFaults() error   { return nil }
+func (embedded) prepare(nodeConfig) error { return nil }
 
 // serverInput is the configuration of a server process. It is sent as the first JSON value on stdin, which
 // keeps the secret out of the arguments and environment. EOF on stdin means that the supervisor has exited.
@@ -45,7 +45,7 @@ type serverInput struct {
 	Bind map[uintptr]string `json:"bind,omitempty"`
 }
 
-func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
+func (embedded) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, error) {
 	cmd, err := reexecAs(roleServer, fmt.Sprint("server ", m.id))
 	if err != nil {
 		return nil, nil, err
@@ -55,10 +55,10 @@ func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
 		cmd.ExtraFiles = files
 	} else {
 		cmd.Stdout = files[0]
-		bind = map[uintptr]string{clientFD: address(m.host, m.port), peerFD: m.peers[m.id-1].Addr, secureFD: address(m.host, m.secure)}
+		bind = map[uintptr]string{clientFD: address(m.host, m.port), peerFD: m.peers[m.id-1].Addr, secureFD: address(m.host, m.securePort)}
 	}
 	tlsDir := ""
-	if m.secure != 0 {
+	if m.securePort != 0 {
 		tlsDir = m.tlsDir
 	}
 	//nolint:gosec // the secret goes to the server on its stdin
@@ -71,7 +71,7 @@ func (embedded) command(m member, files []*os.File) (*exec.Cmd, []byte, error) {
 const (
 	clientFD = 3
 	peerFD   = 4
-	answerFD = 5
+	replyFD  = 5
 	secureFD = 6 // only with TLS
 )
 
@@ -103,7 +103,7 @@ func serve(logf func(string, ...any)) error {
 	if err := dec.Decode(&in); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
-	lock, err := holdData(in.Data, dataWait)
+	lock, err := lockDataDir(in.Data, dataLockTimeout)
 	if err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func serve(logf func(string, ...any)) error {
 	}
 	orphaned := make(chan struct{})
 	go func() { // runs until the supervisor or this process exits
-		serveInstructions(dec, answerFile(), s)
+		serveInstructions(dec, replyFile(), s)
 		close(orphaned)
 	}()
 	logf("server %d serves clients on %s", in.ID, client.Addr())
@@ -165,9 +165,9 @@ func version() string {
 }
 
 // replyFile returns the file on which the server replies to the supervisor.
-func answerFile() *os.File {
+func replyFile() *os.File {
 	if inheritsFiles {
-		return os.NewFile(answerFD, "answers")
+		return os.NewFile(replyFD, "answers")
 	}
 	return os.Stdout
 }

@@ -11,20 +11,20 @@ import (
 )
 
 // nodeConfig is the configuration that an engine needs to run one server.
-type member struct {
-	id     int
-	dir    string // this server's directory for configuration, data and log
-	host   string // bind address of the client ports
-	port   int    // client port
-	client string // host:port that the supervisor dials to reach the client port
-	peers  []peer // all servers
-	secret []byte
-	dist   string        // directory of the Apache distribution
-	faults []server.Link // initial link faults
-	tick   time.Duration // 0 is the default
-	super  string        // USER:HASH of the super user, or ""
-	secure int           // port for TLS clients, or 0
-	tlsDir string        // directory that contains the certificates
+type nodeConfig struct {
+	id         int
+	dir        string // this server's directory for configuration, data and log
+	host       string // bind address of the client ports
+	port       int    // client port
+	client     string // host:port that the supervisor dials to reach the client port
+	peers      []peer // all servers
+	secret     []byte
+	dist       string        // directory of the Apache distribution
+	faults     []server.Link // initial link faults
+	tick       time.Duration // 0 is the default
+	super      string        // USER:HASH of the super user, or ""
+	securePort int           // port for TLS clients, or 0
+	tlsDir     string        // directory that contains the certificates
 
 	seeded  bool // accept the sasl and x509 schemes in ACLs from seed data, even if no client can log in with them
 	skipACL bool
@@ -48,10 +48,10 @@ type engine interface {
 	// checkLinkFaults returns an error if the engine cannot inject faults into the links between servers.
 	checkLinkFaults() error
 	// prepare writes a server's configuration.
-	prepare(m member) error
+	prepare(m nodeConfig) error
 	// command returns the command that runs server m and the data to write to its stdin. files holds the
 	// sockets and the reply pipe, if the server inherits them.
-	command(m member, files []*os.File) (cmd *exec.Cmd, input []byte, err error)
+	command(m nodeConfig, files []*os.File) (cmd *exec.Cmd, input []byte, err error)
 }
 
 func engineOf(name string) (engine, error) {

@@ -35,7 +35,7 @@ type controller struct {
 }
 
 // readResults records the server's replies until the process exits.
-func (c *controller) follow(answers io.Reader) {
+func (c *controller) readResults(answers io.Reader) {
 	for dec := json.NewDecoder(answers); ; {
 		var o instructionResult
 		if dec.Decode(&o) != nil {
@@ -61,8 +61,8 @@ func (c *controller) result(seq int64) *instructionResult {
 	return nil
 }
 
-// expiryTime limits the wait for a session to expire, which needs a quorum.
-const expiryTime = 10 * time.Second
+// expiryTimeout limits the wait for a session to expire, which needs a quorum.
+const expiryTimeout = 10 * time.Second
 
 // serveInstructions executes the requests from in and writes the answers to out. It returns when in ends or is invalid,
 // which means that the supervisor has ended.
@@ -76,7 +76,7 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 		done := instructionResult{Seq: o.Seq}
 		switch o.Op {
 		case "expire":
-			ctx, cancel := context.WithTimeout(context.Background(), expiryTime)
+			ctx, cancel := context.WithTimeout(context.Background(), expiryTimeout)
 			found, err := s.ExpireSession(ctx, o.Session)
 			if err != nil {
 				done.Fail = "the session has not expired yet: " + err.Error()
@@ -108,7 +108,7 @@ func (s *supervisor) newController() (*controller, *os.File, error) {
 	}
 	c := new(controller)
 	s.wg.Go(func() { // returns when the process exits or fails to start
-		c.follow(answers)
+		c.readResults(answers)
 		_ = answers.Close() // read only
 	})
 	return c, theirs, nil

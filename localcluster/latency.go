@@ -34,7 +34,7 @@ func (s *supervisor) latency(ctx context.Context, selectors []string, delay time
 	return s.updateLinks(ctx, func(f linkFaults) {
 		for _, n := range nodes {
 			for _, other := range s.nodes {
-				for _, w := range []direction{{n.id, other.id}, {other.id, n.id}} {
+				for _, w := range []directedLink{{n.id, other.id}, {other.id, n.id}} {
 					if delay == 0 || other == n {
 						delete(f.delays, w)
 					} else {

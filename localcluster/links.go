@@ -41,25 +41,25 @@ func (c *Cluster) Heal(ctx context.Context) (Status, error) {
 }
 
 // directedLink is one direction of the link between two servers, identified by their IDs.
-type direction struct{ from, to int }
+type directedLink struct{ from, to int }
 
 func (s *supervisor) isolate(ctx context.Context, selectors []string, oneWay bool) error {
 	nodes, err := s.choose(ctx, selectors, anyNode)
 	if err != nil {
 		return err
 	}
-	var ways []direction
+	var links []directedLink
 	for _, n := range nodes {
 		for _, other := range s.nodes {
 			if other != n {
-				ways = append(ways, direction{n.id, other.id})
+				links = append(links, directedLink{n.id, other.id})
 				if !oneWay {
-					ways = append(ways, direction{other.id, n.id})
+					links = append(links, directedLink{other.id, n.id})
 				}
 			}
 		}
 	}
-	return s.cut(ctx, ways)
+	return s.cut(ctx, links)
 }
 
 // anyNode matches every server.
@@ -70,20 +70,20 @@ func (s *supervisor) partition(ctx context.Context, selectors [][]string, oneWay
 	if err != nil {
 		return err
 	}
-	var ways []direction
+	var links []directedLink
 	for i, group := range groups {
 		for _, later := range groups[i+1:] {
 			for _, a := range group {
 				for _, b := range later {
-					ways = append(ways, direction{a.id, b.id})
+					links = append(links, directedLink{a.id, b.id})
 					if !oneWay {
-						ways = append(ways, direction{b.id, a.id})
+						links = append(links, directedLink{b.id, a.id})
 					}
 				}
 			}
 		}
 	}
-	return s.cut(ctx, ways)
+	return s.cut(ctx, links)
 }
 
 // groups resolves the selectors of each group. Any remaining servers form the last group.
@@ -114,7 +114,7 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 }
 
 // cut cuts the given links and waits until the active servers have applied the change.
-func (s *supervisor) cut(ctx context.Context, ways []direction) error {
+func (s *supervisor) cut(ctx context.Context, links []directedLink) error {
 	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (s *supervisor) cut(ctx context.Context, ways []direction) error {
 		return errtext.New(ErrBadSpec, "a single server has no links")
 	}
 	return s.updateLinks(ctx, func(f linkFaults) {
-		for _, w := range ways {
+		for _, w := range links {
 			f.cuts[w] = true
 		}
 	})
@@ -130,14 +130,14 @@ func (s *supervisor) cut(ctx context.Context, ways []direction) error {
 
 // linkFaults are the faults of all links.
 type linkFaults struct {
-	cuts   map[direction]bool
-	delays map[direction]time.Duration
+	cuts   map[directedLink]bool
+	delays map[directedLink]time.Duration
 }
 
 func (f linkFaults) clone() linkFaults {
 	next := linkFaults{maps.Clone(f.cuts), maps.Clone(f.delays)}
 	if next.cuts == nil {
-		next = linkFaults{map[direction]bool{}, map[direction]time.Duration{}}
+		next = linkFaults{map[directedLink]bool{}, map[directedLink]time.Duration{}}
 	}
 	return next
 }
@@ -154,7 +154,7 @@ func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) e
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	return s.forEachNode(s.nodes, func(n *node) error {
-		had, have := old.of(n.id), now.of(n.id)
+		had, have := old.forNode(n.id), now.forNode(n.id)
 		if had.String() == have.String() {
 			return nil
 		}
@@ -185,7 +185,7 @@ func (s *supervisor) applyFaults(ctx context.Context, n *node) error {
 // has applied them.
 func (s *supervisor) sendFaults(n *node) (wait func(context.Context) error, err error) {
 	s.mu.Lock()
-	p, table := n.proc, s.faults.of(n.id).table()
+	p, table := n.proc, s.faults.forNode(n.id).table()
 	s.mu.Unlock()
 	if p.control == nil {
 		return func(context.Context) error { return nil }, nil
@@ -227,17 +227,17 @@ func (s *supervisor) canServe() []*node {
 	s.mu.Lock()
 	cuts := s.faults.cuts
 	s.mu.Unlock()
-	circle := func(n *node) (all []*node) {
+	reachableFrom := func(n *node) (all []*node) {
 		for _, m := range s.nodes {
-			if s.active(m) && !cuts[direction{n.id, m.id}] && !cuts[direction{m.id, n.id}] {
+			if s.active(m) && !cuts[directedLink{n.id, m.id}] && !cuts[directedLink{m.id, n.id}] {
 				all = append(all, m)
 			}
 		}
 		return all
 	}
 	for _, n := range s.nodes {
-		all := circle(n)
-		same := func(m *node) bool { return slices.Equal(circle(m), all) }
+		all := reachableFrom(n)
+		same := func(m *node) bool { return slices.Equal(reachableFrom(m), all) }
 		if s.active(n) && len(all) > len(s.nodes)/2 && !slices.ContainsFunc(all, func(m *node) bool { return !same(m) }) {
 			return all
 		}
@@ -251,7 +251,7 @@ type nodeLinks struct {
 	delays   map[int]time.Duration // delay of outgoing messages, by peer ID
 }
 
-func (f linkFaults) of(id int) nodeLinks {
+func (f linkFaults) forNode(id int) nodeLinks {
 	l := nodeLinks{delays: map[int]time.Duration{}}
 	for w := range f.cuts {
 		switch id {

@@ -47,12 +47,12 @@ func (s *state) checkListen() error {
 // bindHost returns the host to which the client ports are bound.
 func (s *state) bindHost() string { return cmp.Or(s.Listen, loopback) }
 
-// onAll reports whether the client ports are bound to all addresses.
-func (s *state) onAll() bool { return net.ParseIP(s.Listen).IsUnspecified() }
+// bindsAllAddresses reports whether the client ports are bound to all addresses.
+func (s *state) bindsAllAddresses() bool { return net.ParseIP(s.Listen).IsUnspecified() }
 
 // localHost returns the host at which the supervisor reaches the client ports.
 func (s *state) localHost() string {
-	if s.onAll() {
+	if s.bindsAllAddresses() {
 		return loopback
 	}
 	return s.bindHost()
@@ -60,7 +60,7 @@ func (s *state) localHost() string {
 
 // announcedHost returns the host of connection strings. It works on this machine and in its containers.
 func (s *state) announcedHost() string {
-	if s.onAll() {
+	if s.bindsAllAddresses() {
 		return s.hosts()[0]
 	}
 	return s.bindHost()
@@ -69,7 +69,7 @@ func (s *state) announcedHost() string {
 // hosts returns the addresses at which clients can currently reach the cluster. The best address for
 // containers comes first.
 func (s *state) hosts() []string {
-	if !s.onAll() {
+	if !s.bindsAllAddresses() {
 		return []string{s.bindHost()}
 	}
 	var first, others []string
@@ -98,8 +98,8 @@ func addressesOf(in net.Interface) (hosts []string) {
 	return hosts
 }
 
-// serves reports whether host:port is a client port of the cluster.
-func (s *state) serves(addr string) bool {
+// hasClientAddress reports whether host:port is a client port of the cluster.
+func (s *state) hasClientAddress(addr string) bool {
 	host, digits, err := net.SplitHostPort(addr)
 	if err != nil {
 		return false

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// errHeld means that another supervisor holds the lock of the cluster.
-var errHeld = errors.New("another supervisor holds the lock of this cluster")
+// errClusterLocked means that another supervisor holds the lock of the cluster.
+var errClusterLocked = errors.New("another supervisor holds the lock of this cluster")
 
 // lockDir creates a cluster directory if necessary and locks it. The kernel releases the lock when the
 // process exits, so unlike a PID file it cannot go stale.
@@ -32,7 +32,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 		case err != nil:
 			return nil, err
 		case !ok:
-			return nil, errHeld
+			return nil, errClusterLocked
 		}
 		if isCurrentLock(l, dir) {
 			return l, nil
@@ -51,11 +51,11 @@ func isCurrentLock(l *flock.Flock, dir string) bool {
 
 // dataLockTimeout is how long to wait for a previous server, whose supervisor was killed, to exit and release
 // the data directory.
-const dataWait = 10 * time.Second
+const dataLockTimeout = 10 * time.Second
 
 // lockDataDir locks a server's data directory, because two servers writing the same log would corrupt it. It
 // waits up to wait for the lock.
-func holdData(dir string, wait time.Duration) (*flock.Flock, error) {
+func lockDataDir(dir string, wait time.Duration) (*flock.Flock, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -86,8 +86,8 @@ func removeLocked(dir string, lock *flock.Flock) error {
 	// Windows cannot delete an open file, so the lock is released first. If another process takes the lock in
 	// between, the last two steps fail and that process keeps the directory.
 	err := errors.Join(removeAllButLock(dir), lock.Close())
-	if atomicfile.WhenClosed(func() error { return os.Remove(lockFile(dir)) }) == nil {
-		_ = atomicfile.WhenClosed(func() error { return os.Remove(dir) })
+	if atomicfile.RetryIfInUse(func() error { return os.Remove(lockFile(dir)) }) == nil {
+		_ = atomicfile.RetryIfInUse(func() error { return os.Remove(dir) })
 	}
 	return err
 }
@@ -106,5 +106,5 @@ func removeAllButLock(dir string) error {
 }
 
 func removeAll(path string) error {
-	return atomicfile.WhenClosed(func() error { return os.RemoveAll(path) })
+	return atomicfile.RetryIfInUse(func() error { return os.RemoveAll(path) })
 }

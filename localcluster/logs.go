@@ -21,8 +21,8 @@ type LogLine struct {
 	Line   string `json:"line"`
 }
 
-// logPoll is the interval at which Logs checks for new lines.
-const logPoll = 100 * time.Millisecond
+// logPollInterval is the interval at which Logs checks for new lines.
+const logPollInterval = 100 * time.Millisecond
 
 // Logs yields everything that the given servers have logged since the cluster was created, server by server.
 // If follow is set, it then yields new lines until ctx is done.
@@ -42,7 +42,7 @@ func (c *Cluster) Logs(ctx context.Context, servers []int, follow bool) iter.Seq
 					return
 				}
 			}
-			if !follow || !await.Pause(ctx, logPoll) {
+			if !follow || !await.Pause(ctx, logPollInterval) {
 				return
 			}
 		}

@@ -72,7 +72,7 @@ func fresh(t *testing.T) context.Context {
 		t.Fatal(err)
 	}
 	t.Setenv("XDG_STATE_HOME", dir)
-	testport.HoldUsual(t)
+	testport.HoldDefaultPort(t)
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	t.Cleanup(func() {
 		cancel()

@@ -13,23 +13,23 @@ import (
 
 // serverGCPercent is a server's GOGC setting. It trades a little CPU time for less memory, because several
 // servers share the machine with the programs under test.
-const serverGC = 50
+const serverGCPercent = 50
 
 // The Go runtime takes minutes to return memory to the operating system. A server forces this when it becomes
 // idle after allocating more than busyBytes. It is idle if it allocates less than quietBytes in one
 // idleInterval.
 const (
-	restTime   = time.Second
-	quietBytes = 1 << 20  // per idleInterval
-	busyBytes  = 16 << 20 // bytes, since memory was last returned
+	idleInterval = time.Second
+	quietBytes   = 1 << 20  // per idleInterval
+	busyBytes    = 16 << 20 // bytes, since memory was last returned
 )
 
 // reduceMemory reduces the memory use of this process until the returned function is called.
 func reduceMemory() (end func()) {
-	old := debug.SetGCPercent(serverGC)
+	old := debug.SetGCPercent(serverGCPercent)
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	wg.Go(func() { giveBack(ctx) })
+	wg.Go(func() { freeMemoryWhenIdle(ctx) })
 	return func() {
 		cancel()
 		wg.Wait()
@@ -45,7 +45,7 @@ func shareProcessors(servers int) {
 
 // freeMemoryWhenIdle returns unused memory to the operating system whenever the server becomes idle, until
 // ctx is done.
-func giveBack(ctx context.Context) {
+func freeMemoryWhenIdle(ctx context.Context) {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	allocated := func() uint64 {
 		metrics.Read(sample)
@@ -60,7 +60,7 @@ func giveBack(ctx context.Context) {
 		}
 		now, last := allocated(), uint64(0)
 		for now-last >= quietBytes {
-			if !await.Pause(ctx, restTime) {
+			if !await.Pause(ctx, idleInterval) {
 				return
 			}
 			last, now = now, allocated()

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// bindTries is the number of attempts with other ports if a server that binds its own ports finds one in use.
-const bindTries = 3
+// maxBindAttempts is the number of attempts with other ports if a server that binds its own ports finds one in use.
+const maxBindAttempts = 3
 
 // startAll starts every server for the first time and returns when they are ready.
 func (s *supervisor) startAll(ctx context.Context) error {
@@ -19,7 +19,7 @@ func (s *supervisor) startAll(ctx context.Context) error {
 	for try := 1; ; try++ {
 		err := s.startOnce(ctx)
 		bad, ok := errors.AsType[*StartError](err)
-		if !ok || wanted != nil || try == bindTries || !slices.ContainsFunc(bad.Log, saysPortInUse) {
+		if !ok || wanted != nil || try == maxBindAttempts || !slices.ContainsFunc(bad.Log, isPortInUseMessage) {
 			return err
 		}
 		for _, n := range s.nodes {
@@ -31,26 +31,26 @@ func (s *supervisor) startAll(ctx context.Context) error {
 }
 
 // isPortInUseMessage reports whether a log line from Java or an embedded server is a port conflict error.
-func saysPortInUse(line string) bool {
+func isPortInUseMessage(line string) bool {
 	return strings.Contains(line, "Address already in use") || strings.Contains(line, ErrPortInUse.Error())
 }
 
 func (s *supervisor) startOnce(ctx context.Context) error {
-	ports, err := keepBlock(slices.Concat(s.Avoid, s.State.Ports, s.State.SecurePorts)...)
+	ports, err := reserveBlock(slices.Concat(s.Avoid, s.State.Ports, s.State.SecurePorts)...)
 	if err != nil {
 		return err
 	}
-	s.ports = append(s.ports, ports.keeper)
+	s.ports = append(s.ports, ports.reservation)
 	clients, err := s.bind(ports)
 	if err != nil {
 		return err
 	}
 	defer closeAll(clients)
-	inner, err := ports.sockets(loopback, 2*s.State.Size)
+	peerListeners, err := ports.listen(loopback, 2*s.State.Size)
 	if err != nil {
 		return err
 	}
-	defer closeAll(inner)
+	defer closeAll(peerListeners)
 	secure, err := s.bindSecure(ports)
 	if err != nil {
 		return err
@@ -58,34 +58,34 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 	defer closeAll(secure)
 	s.State.Ports = portsOf(clients)
 	s.mu.Lock()
-	s.nodes = s.configureMembers(inner)
+	s.nodes = s.configureMembers(peerListeners)
 	s.mu.Unlock()
 	if !s.engine.inheritsSockets() {
 		closeAll(clients)
-		closeAll(inner)
+		closeAll(peerListeners)
 		closeAll(secure)
-		clients, inner, secure = nil, nil, nil
+		clients, peerListeners, secure = nil, nil, nil
 	}
 	for i, n := range s.nodes {
 		if err := os.MkdirAll(n.dir, 0o700); err != nil {
 			return err
 		}
-		if err := s.engine.prepare(n.member); err != nil {
+		if err := s.engine.prepare(n.nodeConfig); err != nil {
 			return err
 		}
-		var pair []net.Listener
+		var listeners []net.Listener
 		if clients != nil {
-			pair = []net.Listener{clients[i], inner[i]}
+			listeners = []net.Listener{clients[i], peerListeners[i]}
 		}
 		if secure != nil {
-			pair = append(pair, secure[i])
+			listeners = append(listeners, secure[i])
 		}
-		if err := s.launch(n, pair); err != nil {
+		if err := s.launch(n, listeners); err != nil {
 			return err
 		}
 	}
 	closeAll(clients) // the servers have their own copies, and nothing accepts on these
-	closeAll(inner)
+	closeAll(peerListeners)
 	closeAll(secure)
 	return s.awaitReady(ctx, s.nodes)
 }
@@ -101,7 +101,7 @@ func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error
 	if s.State.SecurePorts != nil {
 		return rebind(s.State.bindHost(), s.State.SecurePorts)
 	}
-	if all, err = ports.sockets(s.State.bindHost(), s.State.Size); err == nil {
+	if all, err = ports.listen(s.State.bindHost(), s.State.Size); err == nil {
 		s.State.SecurePorts = portsOf(all)
 	}
 	return all, err
@@ -109,12 +109,12 @@ func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error
 
 // configureMembers configures the servers. The ports between servers are new at every start, since no file on disk
 // contains them.
-func (s *supervisor) configureMembers(inner []net.Listener) []*node {
+func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 	var peers []peer
 	for i := range s.State.Size {
-		p := peer{ID: i + 1, Addr: inner[i].Addr().String(), Election: inner[s.State.Size+i].Addr().String()}
+		p := peer{ID: i + 1, Addr: peerListeners[i].Addr().String(), Election: peerListeners[s.State.Size+i].Addr().String()}
 		// Curator follows /zookeeper/config. For 0.0.0.0 it takes the quorum address, which is the container's own.
-		if !s.State.onAll() {
+		if !s.State.bindsAllAddresses() {
 			p.Client = address(s.State.bindHost(), s.State.Ports[i])
 		}
 		peers = append(peers, p)
@@ -125,19 +125,19 @@ func (s *supervisor) configureMembers(inner []net.Listener) []*node {
 		if s.State.TLS {
 			secure = s.State.SecurePorts[i]
 		}
-		all = append(all, &node{state: "stopped", member: member{
+		all = append(all, &node{state: "stopped", nodeConfig: nodeConfig{
 			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, dist: s.State.Dist,
 			host: s.State.bindHost(), port: port, client: address(s.State.localHost(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
-			tick: s.State.Tick, super: s.State.SuperDigest, secure: secure, tlsDir: tlsDir(s.Dir),
+			tick: s.State.Tick, super: s.State.SuperDigest, securePort: secure, tlsDir: tlsDir(s.Dir),
 		}})
 	}
 	return all
 }
 
 // launch starts one server. It passes the sockets to engines that inherit them.
-func (s *supervisor) launch(n *node, pair []net.Listener) error {
+func (s *supervisor) launch(n *node, listeners []net.Listener) error {
 	var files []*os.File
-	for _, l := range pair {
+	for _, l := range listeners {
 		f, err := fileOf(l)
 		if err != nil {
 			return err
@@ -151,11 +151,11 @@ func (s *supervisor) launch(n *node, pair []net.Listener) error {
 	}
 	if answers != nil {
 		defer answers.Close() // the process has inherited it
-		files = slices.Insert(files, min(answerFD-clientFD, len(files)), answers)
+		files = slices.Insert(files, min(replyFD-clientFD, len(files)), answers)
 	}
 	s.mu.Lock()
-	m := n.member
-	m.faults = s.faults.of(n.id).table()
+	m := n.nodeConfig
+	m.faults = s.faults.forNode(n.id).table()
 	s.mu.Unlock()
 	cmd, input, err := s.engine.command(m, files)
 	if err != nil {
@@ -219,8 +219,8 @@ func (s *supervisor) releasePorts(n *node) {
 func (n *node) addresses() []string {
 	mine := n.peers[n.id-1]
 	all := []string{address(n.host, n.port), mine.Addr, mine.Election}
-	if n.secure != 0 {
-		all = append(all, address(n.host, n.secure))
+	if n.securePort != 0 {
+		all = append(all, address(n.host, n.securePort))
 	}
 	return all
 }

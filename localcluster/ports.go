@@ -24,28 +24,28 @@ const (
 // for each server, plus one port that reserves the block.
 const blockSize = 4*maxSize + 1
 
-// blockTries limits the search for a free block.
-const blockTries = 200
+// maxBlockAttempts limits the search for a free block.
+const maxBlockAttempts = 200
 
 // portBlock is a port range that other clusters avoid while reservation is open. It protects servers that
 // bind their own ports: they bind some time after the ports were found free, and Apache ZooKeeper binds the
 // quorum port only while it is the leader.
 type portBlock struct {
-	keeper net.Listener // bound to the first port; never accepts connections
-	next   int
+	reservation net.Listener // bound to the first port; never accepts connections
+	next        int
 }
 
 // reserveBlock reserves a free block that contains none of the ports in avoid.
-func keepBlock(avoid ...int) (*portBlock, error) {
+func reserveBlock(avoid ...int) (*portBlock, error) {
 	last := errors.New("stopped clusters keep them")
-	for range blockTries {
+	for range maxBlockAttempts {
 		first := lowPort + rand.IntN((highPort-lowPort)/blockSize)*blockSize
 		if overlap(portRange(first, blockSize), avoid) {
 			continue
 		}
-		keeper, err := listenAt(loopback, first)
+		reservation, err := listenAt(loopback, first)
 		if err == nil {
-			return &portBlock{keeper, first + 1}, nil
+			return &portBlock{reservation, first + 1}, nil
 		}
 		last = errors.Unwrap(err)
 	}
@@ -56,11 +56,11 @@ func overlap(a, b []int) bool {
 	return slices.ContainsFunc(a, func(port int) bool { return slices.Contains(b, port) })
 }
 
-// sockets binds n sockets to the next ports of the block, and skips ports that other programs use.
-func (b *portBlock) sockets(host string, n int) ([]net.Listener, error) {
+// listen binds n sockets to the next ports of the block, and skips ports that other programs use.
+func (b *portBlock) listen(host string, n int) ([]net.Listener, error) {
 	var all []net.Listener
 	var last error
-	for end := portOf(b.keeper) + blockSize; len(all) < n && b.next < end; b.next++ {
+	for end := portOf(b.reservation) + blockSize; len(all) < n && b.next < end; b.next++ {
 		l, err := listenAt(host, b.next)
 		if err != nil {
 			last = err
@@ -70,13 +70,13 @@ func (b *portBlock) sockets(host string, n int) ([]net.Listener, error) {
 	}
 	if len(all) < n {
 		closeAll(all)
-		return nil, fmt.Errorf("%w: too few are free from %s on: %w", ErrPortInUse, address(host, portOf(b.keeper)), errors.Unwrap(last))
+		return nil, fmt.Errorf("%w: too few are free from %s on: %w", ErrPortInUse, address(host, portOf(b.reservation)), errors.Unwrap(last))
 	}
 	return all, nil
 }
 
-// sockets binds a socket for each port.
-func sockets(host string, ports []int) ([]net.Listener, error) {
+// listenAll binds a socket for each port.
+func listenAll(host string, ports []int) ([]net.Listener, error) {
 	var all []net.Listener
 	for _, p := range ports {
 		l, err := listenAt(host, p)
@@ -100,8 +100,8 @@ func portRange(first, n int) []int {
 // rebind binds the previous ports of servers. The kernel may need a moment to release the ports of a killed
 // process.
 func rebind(host string, ports []int) ([]net.Listener, error) {
-	for end := time.Now().Add(2 * time.Second); ; time.Sleep(firstPause) {
-		all, err := sockets(host, ports)
+	for end := time.Now().Add(2 * time.Second); ; time.Sleep(minPollDelay) {
+		all, err := listenAll(host, ports)
 		if err == nil || time.Now().After(end) {
 			return all, err
 		}

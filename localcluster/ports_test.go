@@ -7,12 +7,12 @@ import "testing"
 func TestPortsAreOneClusters(t *testing.T) {
 	had := make(map[int]bool)
 	for range 100 {
-		b, err := keepBlock()
+		b, err := reserveBlock()
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer b.keeper.Close()
-		all, err := b.sockets(loopback, 3*3)
+		defer b.reservation.Close()
+		all, err := b.listen(loopback, 3*3)
 		if err != nil {
 			t.Fatal(err)
 		}

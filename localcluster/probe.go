@@ -23,15 +23,15 @@ type srvrAnswer struct {
 // The backoff between probes of a server that is not ready. The delays of ops.Retry are ten times as long,
 // which would slow the start of every embedded ensemble.
 const (
-	firstPause = 2 * time.Millisecond
-	lastPause  = 50 * time.Millisecond
+	minPollDelay = 2 * time.Millisecond
+	maxPollDelay = 50 * time.Millisecond
 )
 
-// wordTimeout is the timeout of a four-letter word.
-const wordTimeout = time.Second
+// probeTimeout is the timeout of a four-letter word.
+const probeTimeout = time.Second
 
-// askSrvr sends srvr to a server.
-func askSrvr(ctx context.Context, addr string) (srvrAnswer, error) {
+// querySrvr sends srvr to a server.
+func querySrvr(ctx context.Context, addr string) (srvrAnswer, error) {
 	text, err := sendFourLetterWord(ctx, addr, "srvr")
 	if err != nil {
 		return srvrAnswer{}, err
@@ -42,7 +42,7 @@ func askSrvr(ctx context.Context, addr string) (srvrAnswer, error) {
 
 // sendFourLetterWord sends a four-letter word to a server and returns the answer: "" while the server does not serve.
 func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, wordTimeout)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	text, err := ops.FourLetterWord(ctx, addr, nil, word)
 	if errors.Is(err, ops.ErrNoQuorum) {
@@ -53,7 +53,7 @@ func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) 
 
 // pollUntil calls f with exponential backoff until it returns true or an error, or ctx is done.
 func pollUntil(ctx context.Context, f func() (bool, error)) error {
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+	for pause := minPollDelay; ; pause = min(2*pause, maxPollDelay) {
 		ok, err := f()
 		if ok || err != nil {
 			return err

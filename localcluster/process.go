@@ -46,7 +46,7 @@ func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (
 	if cmd.Stderr = out; cmd.Stdout == nil {
 		cmd.Stdout = out
 	}
-	if err := endWithSupervisor(cmd, input != nil); err != nil {
+	if err := exitWithSupervisor(cmd, input != nil); err != nil {
 		return nil, err
 	}
 	stdin, err := cmd.StdinPipe()

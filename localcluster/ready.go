@@ -17,7 +17,7 @@ func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	err := s.forEachNode(nodes, func(n *node) error {
-		return s.await(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOurs(ctx, n) })
+		return s.await(ctx, n, func(a srvrAnswer) bool { return a.mode != "" && s.isOwnServer(ctx, n) })
 	})
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func awaitCommit(ctx context.Context, addrs []string, allRun func() bool) error 
 // isOwnServer reports whether the server at n's address is the process that was started for n. If an
 // unrelated ZooKeeper server holds the port, it answers the probes during the second or so before our server
 // fails to bind and exits.
-func (s *supervisor) isOurs(ctx context.Context, n *node) bool {
+func (s *supervisor) isOwnServer(ctx context.Context, n *node) bool {
 	if s.engine.inheritsSockets() {
 		return true
 	}
@@ -72,7 +72,7 @@ func (s *supervisor) await(ctx context.Context, n *node, wanted func(srvrAnswer)
 		if !s.running(n) {
 			return false, s.startupError([]*node{n}, errNotReady)
 		}
-		a, err := askSrvr(ctx, n.client)
+		a, err := querySrvr(ctx, n.client)
 		return err == nil && wanted(a), nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -109,14 +109,14 @@ func (s *supervisor) status(ctx context.Context) *Status {
 	st.Nodes = make([]NodeStatus, len(nodes))
 	for i, n := range nodes {
 		st.Servers = append(st.Servers, address(host, n.port))
-		if n.secure != 0 {
-			st.Secure = append(st.Secure, address(host, n.secure))
+		if n.securePort != 0 {
+			st.Secure = append(st.Secure, address(host, n.securePort))
 		}
 		st.Nodes[i] = NodeStatus{ID: n.id, Address: st.Servers[i], State: n.state}
 		if n.proc != nil && (n.state == "running" || n.state == "paused") {
 			st.Nodes[i].PID = n.proc.pid
 		}
-		links := s.faults.of(n.id)
+		links := s.faults.forNode(n.id)
 		st.Nodes[i].CutTo, st.Nodes[i].CutFrom = links.to, links.from
 		st.Nodes[i].DelayTo, st.Nodes[i].Delay = links.delayedPeers(), links.longestDelay()
 	}
@@ -128,7 +128,7 @@ func (s *supervisor) status(ctx context.Context) *Status {
 			continue
 		}
 		wg.Go(func() {
-			a, err := askSrvr(ctx, nodes[i].client)
+			a, err := querySrvr(ctx, nodes[i].client)
 			switch {
 			case err != nil:
 				n.State = "unreachable"

@@ -9,19 +9,19 @@ import (
 
 // seed runs [Spec.Seed] on a new cluster, and returns the status once the seed data has reached every server.
 // On failure it removes the cluster.
-func (o *owner) seed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
+func (o *supervisorHandle) seed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if spec.Seed == nil {
 		return st, nil
 	}
-	st, err := fill(ctx, spec, st)
+	st, err := runSeed(ctx, spec, st)
 	if err == nil {
 		return st, nil
 	}
-	_ = o.end(context.WithoutCancel(ctx)) // cannot fail, because the context is never canceled
+	_ = o.shutdown(context.WithoutCancel(ctx)) // cannot fail, because the context is never canceled
 	return nil, err
 }
 
-func fill(ctx context.Context, spec Spec, st *Status) (*Status, error) {
+func runSeed(ctx context.Context, spec Spec, st *Status) (*Status, error) {
 	if err := spec.Seed(ctx, st.Servers); err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (s *supervisor) finishSeeding(ctx context.Context) error {
 }
 
 // removeIncomplete removes the data of a new cluster whose supervisor died before writing the state file.
-func removeDraft(dir string) error {
+func removeIncomplete(dir string) error {
 	if _, err := readState(dir); !errors.Is(err, ErrNoCluster) {
 		return nil //nolint:nilerr // the data belongs to a complete cluster
 	}

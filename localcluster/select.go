@@ -20,18 +20,18 @@ const Selectors = "1 2 … leader followers one minority majority all"
 
 // choose returns the selected servers, sorted by ID and without duplicates. eligible reports whether the
 // operation can act on a server.
-func (s *supervisor) choose(ctx context.Context, selectors []string, fits func(*node) bool) ([]*node, error) {
+func (s *supervisor) choose(ctx context.Context, selectors []string, eligible func(*node) bool) ([]*node, error) {
 	if len(selectors) == 0 {
 		return nil, errtext.New(ErrBadSpec, "no server given: want %s", Selectors)
 	}
 	var chosen []*node
 	for _, sel := range selectors {
-		found, err := s.find(ctx, sel, fits)
+		found, err := s.find(ctx, sel, eligible)
 		if err != nil {
 			return nil, err
 		}
 		for _, n := range found {
-			n.namedAs = sel
+			n.lastSelector = sel
 			if !slices.Contains(chosen, n) {
 				chosen = append(chosen, n)
 			}
@@ -61,7 +61,7 @@ func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) b
 	for _, sel := range selectors {
 		before := len(replaced)
 		for _, n := range s.nodes {
-			if roleModes[sel] != nil && n.namedAs == sel && isIdle(n) {
+			if roleModes[sel] != nil && n.lastSelector == sel && isIdle(n) {
 				replaced = append(replaced, strconv.Itoa(n.id))
 			}
 		}
@@ -75,7 +75,7 @@ func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) b
 // roleModes maps each role selector to the modes, as reported by srvr, that it matches.
 var roleModes = map[string][]string{"leader": {"leader", "standalone"}, "followers": {"follower"}}
 
-func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool) ([]*node, error) {
+func (s *supervisor) find(ctx context.Context, sel string, eligible func(*node) bool) ([]*node, error) {
 	size := len(s.nodes)
 	if id, err := strconv.Atoi(sel); err == nil {
 		if id < 1 || id > size {
@@ -85,7 +85,7 @@ func (s *supervisor) find(ctx context.Context, sel string, fits func(*node) bool
 	}
 	var found []*node
 	for _, n := range s.nodes {
-		if fits(n) {
+		if eligible(n) {
 			found = append(found, n)
 		}
 	}

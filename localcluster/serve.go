@@ -61,20 +61,20 @@ var (
 // address. The servers of an ensemble authenticate each other with a shared secret, which is read from
 // zooctl.secretFile or, if all servers use loopback addresses, generated once per user.
 func Serve(ctx context.Context, o ServeOptions) error {
-	s := &serving{logf: logger(o.Log)}
+	s := &serverRunner{logf: logger(o.Log)}
 	defer s.close()
 	if err := s.configure(o); err != nil {
 		return err
 	}
-	if err := s.secret(ctx); err != nil {
+	if err := s.loadSecret(ctx); err != nil {
 		return err
 	}
-	if err := s.holdData(); err != nil {
+	if err := s.lockDataDirs(); err != nil {
 		return err
 	}
 	defer reduceMemory()()
 	err := s.serve(ctx, o.Started)
-	if why := s.whyItWaits(err); why != "" {
+	if why := s.joinMessage(err); why != "" {
 		s.logf("%s", why)
 		if err := server.Discard(s.cfg); err != nil {
 			return fmt.Errorf("%w: %w", ErrData, err)
@@ -83,16 +83,16 @@ func Serve(ctx context.Context, o ServeOptions) error {
 		err = s.serve(ctx, nil)
 	}
 	if errors.Is(err, server.ErrOtherData) {
-		return fmt.Errorf("%w: %w; %s", ErrData, err, startWithoutData.With(s.dataFolders()))
+		return fmt.Errorf("%w: %w; %s", ErrData, err, startWithoutData.With(s.dataDirs()))
 	}
 	if errors.Is(err, server.ErrSecondEnsemble) {
-		return fmt.Errorf("%w: %w; %s", ErrData, err, growStandalone.With(s.dataFolders()))
+		return fmt.Errorf("%w: %w; %s", ErrData, err, growStandalone.With(s.dataDirs()))
 	}
 	return err
 }
 
 // serve runs the server until ctx is done or the server fails.
-func (s *serving) serve(ctx context.Context, started func(Served)) error {
+func (s *serverRunner) serve(ctx context.Context, started func(Served)) error {
 	if err := s.listen(ctx); err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (s *serving) serve(ctx context.Context, started func(Served)) error {
 	return srv.Stop()
 }
 
-func (s *serving) served() Served {
+func (s *serverRunner) served() Served {
 	clients := s.cfg.Client
 	if clients == nil {
 		clients = s.cfg.Secure
@@ -134,7 +134,7 @@ func logger(w io.Writer) func(string, ...any) {
 }
 
 // serverRunner holds the state of one call to Serve.
-type serving struct {
+type serverRunner struct {
 	logf  func(string, ...any)
 	file  string // zoo.cfg
 	zoo   *zoocfg.Config
@@ -145,7 +145,7 @@ type serving struct {
 }
 
 // close releases the directory locks and closes any listeners that were not handed over.
-func (s *serving) close() {
+func (s *serverRunner) close() {
 	closeAll(s.open)
 	for _, l := range s.locks {
 		_ = l.Close() // the kernel would release it too
@@ -153,19 +153,19 @@ func (s *serving) close() {
 }
 
 // handOver transfers ownership of the listeners to the server, which will close them.
-func (s *serving) handOver() { s.open = nil }
+func (s *serverRunner) handOver() { s.open = nil }
 
 // configure reads the file and builds the configuration of the server.
-func (s *serving) configure(o ServeOptions) error {
-	flags, err := properties(o.Properties)
+func (s *serverRunner) configure(o ServeOptions) error {
+	flags, err := parseProperties(o.Properties)
 	if err != nil {
 		return err
 	}
-	text, err := readSmall(o.Config)
+	text, err := readConfigFile(o.Config)
 	if err != nil {
 		return fileError(err)
 	}
-	zoo, warnings, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readSmall})
+	zoo, warnings, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	for _, w := range warnings {
 		s.logf("%s", w)
 	}
@@ -174,7 +174,7 @@ func (s *serving) configure(o ServeOptions) error {
 	}
 	s.file, s.zoo = o.Config, zoo
 	s.cfg = server.Config{
-		ID: uint64(max(zoo.ID, 1)), DataDir: filepath.Join(zoo.DataDir, dataName), TickTime: zoo.TickTime,
+		ID: uint64(max(zoo.ID, 1)), DataDir: filepath.Join(zoo.DataDir, dataSubdir), TickTime: zoo.TickTime,
 		MaxFrame: zoo.MaxFrame, NoSync: zoo.NoSync, Version: version(), OnMessage: func(line string) { s.logf("%s", line) },
 		MinTimeout: zoo.MinTimeout, MaxTimeout: zoo.MaxTimeout, MaxConns: zoo.MaxConns, MaxTotal: zoo.MaxTotal,
 		MaxOutstanding: zoo.MaxOutstanding, SnapCount: zoo.SnapCount,
@@ -186,7 +186,7 @@ func (s *serving) configure(o ServeOptions) error {
 		CheckMembers: s.checkMembers,
 	}
 	if zoo.LogDir != "" && filepath.Clean(zoo.LogDir) != filepath.Clean(zoo.DataDir) {
-		s.cfg.LogDir = filepath.Join(zoo.LogDir, dataName)
+		s.cfg.LogDir = filepath.Join(zoo.LogDir, dataSubdir)
 	}
 	if zoo.Secure != nil {
 		if s.tls, err = tlsConfig(zoo.TLS); err != nil {
@@ -199,8 +199,8 @@ func (s *serving) configure(o ServeOptions) error {
 	return nil
 }
 
-// properties splits each KEY=VALUE.
-func properties(words []string) ([]zoocfg.Property, error) {
+// parseProperties splits each KEY=VALUE.
+func parseProperties(words []string) ([]zoocfg.Property, error) {
 	var all []zoocfg.Property
 	for _, w := range words {
 		key, value, _ := strings.Cut(w, "=")
@@ -213,14 +213,14 @@ func properties(words []string) ([]zoocfg.Property, error) {
 }
 
 // listen opens all the configured ports.
-func (s *serving) listen(ctx context.Context) error {
+func (s *serverRunner) listen(ctx context.Context) error {
 	var err error
 	if s.zoo.Client != nil {
 		if s.cfg.Client, err = s.listenAt(ctx, "clients", *s.zoo.Client); err != nil {
 			return err
 		}
 	}
-	if err := s.listenAside(ctx); err != nil {
+	if err := s.listenOptional(ctx); err != nil {
 		return err
 	}
 	if len(s.zoo.Members) == 0 {
@@ -245,7 +245,7 @@ func (s *serving) listen(ctx context.Context) error {
 // listenOptional opens the TLS, metrics and AdminServer ports, if they are enabled. Another program may be
 // using the AdminServer's default port, so failure to bind it is an error only if the port was set
 // explicitly.
-func (s *serving) listenAside(ctx context.Context) error {
+func (s *serverRunner) listenOptional(ctx context.Context) error {
 	var err error
 	if s.tls != nil {
 		if s.cfg.Secure, err = s.listenAt(ctx, "clients with TLS", *s.zoo.Secure); err != nil {
@@ -280,10 +280,10 @@ func peerOf(m zoocfg.Member) server.Peer {
 }
 
 // listenAt listens on a, or on the loopback address if a has no host.
-func (s *serving) listenAt(ctx context.Context, whom string, a zoocfg.Address) (net.Listener, error) {
+func (s *serverRunner) listenAt(ctx context.Context, purpose string, a zoocfg.Address) (net.Listener, error) {
 	if a.Host == "" {
 		a.Host = "127.0.0.1"
-		s.logf("no address is named for %s: listening on %s alone", whom, a.Host)
+		s.logf("no address is named for %s: listening on %s alone", purpose, a.Host)
 	}
 	l, err := tcp.Listen(ctx, "tcp", joinHostPort(a.Host, a.Port))
 	if err != nil {

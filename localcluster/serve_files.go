@@ -27,19 +27,19 @@ const (
 
 // dataSubdir is the subdirectory of dataDir that holds this server's data, next to Apache ZooKeeper's
 // version-2.
-const dataName = "zooctl"
+const dataSubdir = "zooctl"
 
 // serveLockTimeout is how long Serve waits for a previous server to release the data directory.
-const serveWait = 2 * time.Second
+const serveLockTimeout = 2 * time.Second
 
-// smallFile is the maximum size of a configuration file, in bytes.
-const smallFile = 1 << 20
+// maxConfigFileSize is the maximum size of a configuration file, in bytes.
+const maxConfigFileSize = 1 << 20
 
 // readConfigFile reads a file of at most maxConfigFileSize bytes.
-func readSmall(name string) (string, error) {
-	b, err := plaintext.ReadFile(name, smallFile)
+func readConfigFile(name string) (string, error) {
+	b, err := plaintext.ReadFile(name, maxConfigFileSize)
 	if errors.Is(err, plaintext.ErrTooLarge) {
-		err = fmt.Errorf("%s has more than %d bytes", name, smallFile)
+		err = fmt.Errorf("%s has more than %d bytes", name, maxConfigFileSize)
 	}
 	return string(b), err
 }
@@ -67,17 +67,17 @@ func listenError(addr string, err error) error {
 
 // lockDataDirs creates and locks the data and log directories. It rejects a directory that contains Apache
 // ZooKeeper data, which this server cannot read and would appear to have lost.
-func (s *serving) holdData() error {
+func (s *serverRunner) lockDataDirs() error {
 	for _, dir := range []string{s.zoo.DataDir, s.zoo.LogDir} {
-		if name := apacheData(dir); name != "" {
-			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; %s", ErrData, name, importApacheData.With(s.apacheFolders()))
+		if name := findApacheData(dir); name != "" {
+			return fmt.Errorf("%w: %s is data of Apache ZooKeeper, which this server does not read; %s", ErrData, name, importApacheData.With(s.apacheDirs()))
 		}
 	}
 	for _, dir := range []string{s.cfg.DataDir, s.cfg.LogDir} {
 		if dir == "" {
 			continue
 		}
-		lock, err := holdData(dir, serveWait)
+		lock, err := lockDataDir(dir, serveLockTimeout)
 		switch {
 		case errors.Is(err, ErrInUse):
 			return err
@@ -90,7 +90,7 @@ func (s *serving) holdData() error {
 }
 
 // apacheDirs formats dataDir and dataLogDir for use in a "disk:" location.
-func (s *serving) apacheFolders() string {
+func (s *serverRunner) apacheDirs() string {
 	if s.zoo.LogDir == "" || s.zoo.LogDir == s.zoo.DataDir {
 		return s.zoo.DataDir
 	}
@@ -98,11 +98,11 @@ func (s *serving) apacheFolders() string {
 }
 
 // findApacheData returns the first Apache ZooKeeper snapshot or log file under dir, or "".
-func apacheData(dir string) string {
+func findApacheData(dir string) string {
 	if dir == "" {
 		return ""
 	}
-	_, err := os.Stat(filepath.Join(dir, dataName))
+	_, err := os.Stat(filepath.Join(dir, dataSubdir))
 	if filepath.Base(dir) != "version-2" || err == nil { // a new server whose dir is version-2 itself checks dir directly
 		dir = filepath.Join(dir, "version-2")
 	}
@@ -119,17 +119,17 @@ func apacheData(dir string) string {
 // ZooKeeper has no equivalent. The secret is read from zooctl.secretFile. If that is not set, all servers
 // must use loopback addresses, and they share a per-user secret that is created on first use. One user's
 // servers can then form an ensemble on one machine, and other users' servers cannot join it.
-func (s *serving) secret(ctx context.Context) error {
+func (s *serverRunner) loadSecret(ctx context.Context) error {
 	if len(s.zoo.Members) == 0 {
 		return nil
 	}
 	if name := s.zoo.SecretFile; name != "" {
-		text, err := readSmall(name)
+		text, err := readConfigFile(name)
 		if err != nil {
 			return fileError(err)
 		}
-		if text = strings.TrimSpace(text); len(text) < minSecret {
-			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecret)
+		if text = strings.TrimSpace(text); len(text) < minSecretLen {
+			return fmt.Errorf("%w: %s has fewer than %d characters", ErrConfig, name, minSecretLen)
 		}
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
 			s.logf("other users can read %s: %s", name, restrictMode.With(hints.File(name)))
@@ -140,7 +140,7 @@ func (s *serving) secret(ctx context.Context) error {
 	for _, m := range s.zoo.Members {
 		if s.zoo.ListenAll || !isLoopback(ctx, m.Host) {
 			return fmt.Errorf("%w: server.%d is at %s, and servers on other than loopback addresses must authenticate each other: "+
-				"zooctl.secretFile=FILE names a file with the same %d characters or more on all of them", ErrConfig, m.ID, m.Host, minSecret)
+				"zooctl.secretFile=FILE names a file with the same %d characters or more on all of them", ErrConfig, m.ID, m.Host, minSecretLen)
 		}
 	}
 	var err error
@@ -148,8 +148,8 @@ func (s *serving) secret(ctx context.Context) error {
 	return err
 }
 
-// minSecret is the minimum length of a configured secret, in bytes.
-const minSecret = 16
+// minSecretLen is the minimum length of a configured secret, in bytes.
+const minSecretLen = 16
 
 // isLoopback reports whether a host has only loopback addresses.
 func isLoopback(ctx context.Context, host string) bool {
@@ -164,7 +164,7 @@ func isLoopback(ctx context.Context, host string) bool {
 
 // userSecret returns the secret for all servers of this user.
 func userSecret() ([]byte, error) {
-	clusters, err := root()
+	clusters, err := clustersDir()
 	if err != nil {
 		return nil, err
 	}
@@ -174,13 +174,13 @@ func userSecret() ([]byte, error) {
 	}
 	for created := false; ; created = true {
 		var text string
-		err := atomicfile.WhenClosed(func() (err error) { // another server may be creating the file
+		err := atomicfile.RetryIfInUse(func() (err error) { // another server may be creating the file
 			if err = checkSecret(name); err == nil {
-				text, err = readSmall(name)
+				text, err = readConfigFile(name)
 			}
 			return err
 		})
-		if err == nil && len(text) >= minSecret {
+		if err == nil && len(text) >= minSecretLen {
 			return []byte(text), nil
 		}
 		if err == nil {
@@ -205,7 +205,7 @@ func newSecret(name string) error {
 		return err
 	}
 	remove := func() error { return os.Remove(f.Name()) }
-	defer func() { _ = atomicfile.WhenClosed(remove) }() // the file has its final name by then
+	defer func() { _ = atomicfile.RetryIfInUse(remove) }() // the file has its final name by then
 	_, err = f.WriteString(rand.Text() + rand.Text())
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err

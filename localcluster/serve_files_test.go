@@ -25,7 +25,7 @@ func TestServersThatStartAtOnceGetOneSecret(t *testing.T) {
 		if servers.Wait(); len(slices.Compact(secrets)) != 1 {
 			t.Fatal("the servers have different secrets")
 		}
-		clusters, err := root()
+		clusters, err := clustersDir()
 		if err != nil {
 			t.Fatal(err)
 		}

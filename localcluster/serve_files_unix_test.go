@@ -12,7 +12,7 @@ import (
 
 func TestSecretThatIsALinkToNothingIsRefused(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	clusters, err := root()
+	clusters, err := clustersDir()
 	if err != nil {
 		t.Fatal(err)
 	}

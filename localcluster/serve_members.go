@@ -24,7 +24,7 @@ const (
 
 // checkMembers compares the members in zoo.cfg with the members stored in the data directory, which take
 // precedence. A mismatch is logged, or is an error if a former standalone server would serve a separate tree.
-func (s *serving) checkMembers(stored server.StoredMembers) error {
+func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	addresses := s.cfg.Reconfig // without reconfig, the addresses come from zoo.cfg and need no comparison
 	have, want := describeMembers(stored.Peers, addresses), describeMembers(s.cfg.Peers, addresses)
 	if len(stored.Peers) == 0 || have == want {
@@ -35,19 +35,19 @@ func (s *serving) checkMembers(stored server.StoredMembers) error {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {
 			return fmt.Errorf("%s lists the members %s, but the data is that of a single server, which would serve a tree of its own; %s",
-				s.file, want, growStandalone.With(s.dataFolders()))
+				s.file, want, growStandalone.With(s.dataDirs()))
 		}
 		if len(s.cfg.Peers) == 1 && s.cfg.ID == only { // a single server has no peer that needs its address
 			return nil
 		}
 	}
-	remedy := moveToNewMembers.With(s.dataFolders())
+	hint := moveToNewMembers.With(s.dataDirs())
 	if s.cfg.Reconfig && len(stored.Peers) > 1 {
-		remedy = reconfigureMembers.With()
+		hint = reconfigureMembers.With()
 	} else if canGrow && stored.Peers[0].Addr != "" {
-		remedy = addToSingle.With()
+		hint = addToSingle.With()
 	}
-	s.logf("%s lists the members %s, but the stored members %s stay in force; %s", s.file, want, have, remedy)
+	s.logf("%s lists the members %s, but the stored members %s stay in force; %s", s.file, want, have, hint)
 	return nil
 }
 
@@ -67,7 +67,7 @@ func describeMembers(peers []server.Peer, addresses bool) string {
 	return strings.Join(words, ", ")
 }
 
-func (s *serving) dataFolders() string {
+func (s *serverRunner) dataDirs() string {
 	if s.cfg.LogDir == "" {
 		return s.cfg.DataDir
 	}
@@ -76,10 +76,10 @@ func (s *serving) dataFolders() string {
 
 // joinMessage returns the message to log if err means that the server has no data and must wait to join the
 // ensemble. Otherwise it returns "".
-func (s *serving) whyItWaits(err error) string {
+func (s *serverRunner) joinMessage(err error) string {
 	switch {
 	case errors.Is(err, server.ErrLostData):
-		return waitsToReturn
+		return lostDataMessage
 	case errors.Is(err, server.ErrNotFirst) && s.cfg.Reconfig:
 		return "waiting to be added to the ensemble by a reconfiguration"
 	case errors.Is(err, server.ErrNotFirst):
@@ -88,4 +88,4 @@ func (s *serving) whyItWaits(err error) string {
 	return ""
 }
 
-const waitsToReturn = "this member has lost its data, and waits to get it from the leader; if there is no quorum without it, the logs of the other servers say what to do"
+const lostDataMessage = "this member has lost its data, and waits to get it from the leader; if there is no quorum without it, the logs of the other servers say what to do"

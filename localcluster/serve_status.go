@@ -28,11 +28,11 @@ type Running struct {
 // ServerStatus queries the embedded or Apache ZooKeeper server that o configures. If the server is
 // unreachable, the error is [ErrNotRunning].
 func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
-	text, err := readSmall(o.Config)
+	text, err := readConfigFile(o.Config)
 	if err != nil {
 		return Running{}, fileError(err)
 	}
-	flags, err := properties(o.Properties)
+	flags, err := parseProperties(o.Properties)
 	if err != nil {
 		return Running{}, err
 	}
@@ -42,7 +42,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 		key := strings.ToLower(p.Key)
 		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
 	})
-	zoo, _, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readSmall})
+	zoo, _, err := zoocfg.Parse(zoocfg.Input{Name: o.Config, Text: text, Flags: flags, ID: o.ID, Read: readConfigFile})
 	if err != nil {
 		return Running{}, fmt.Errorf("%w: %w", ErrConfig, err)
 	}
@@ -79,7 +79,7 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 }
 
 // statusTimeout leaves time for the first TLS handshake of a JVM.
-const statusTimeout = 5 * wordTimeout
+const statusTimeout = 5 * probeTimeout
 
 // statusTLS returns the TLS settings for querying the secure port. Without client settings, it trusts only
 // the server's own certificate, and presents that certificate if client authentication is required.

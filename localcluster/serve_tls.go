@@ -39,7 +39,7 @@ func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 }
 
 func readStore(s zoocfg.Store) (keystore.Store, error) {
-	data, err := readSmall(s.Location)
+	data, err := readConfigFile(s.Location)
 	if err != nil {
 		return keystore.Store{}, fileError(err)
 	}

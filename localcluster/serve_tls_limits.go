@@ -23,7 +23,7 @@ func limitTLS(c *tls.Config, z zoocfg.TLS) error {
 		c.CipherSuites = append(c.CipherSuites, id)
 	}
 	suites := c.CipherSuites
-	versions = slices.DeleteFunc(versions, func(v uint16) bool { return len(suites) > 0 && !servesWith(v, suites) })
+	versions = slices.DeleteFunc(versions, func(v uint16) bool { return len(suites) > 0 && !supportsVersion(v, suites) })
 	if len(versions) == 0 {
 		return fmt.Errorf("%w: ssl.ciphersuites has no suite for an enabled protocol; TLSv1.3 needs TLS_AES_128_GCM_SHA256", ErrConfig)
 	}
@@ -61,7 +61,7 @@ func serverVersions(names []string) ([]uint16, error) {
 
 // supportsVersion reports whether the server can negotiate version using only the given suites. TLS 1.3
 // suites are not configurable in Go, so the list must include the suite that Go prefers.
-func servesWith(version uint16, suites []uint16) bool {
+func supportsVersion(version uint16, suites []uint16) bool {
 	if version == tls.VersionTLS13 {
 		return slices.Contains(suites, tls.TLS_AES_128_GCM_SHA256)
 	}

@@ -52,7 +52,7 @@ func (s *supervisor) expire(ctx context.Context, session int64) error {
 	if nodes == nil {
 		nodes = s.nodes
 	}
-	done, err := s.onSessions(ctx, nodes, "expire", session)
+	done, err := s.sendSessionOp(ctx, nodes, "expire", session)
 	if err == nil && done == 0 {
 		err = fmt.Errorf("%w: 0x%x", ErrNoSession, uint64(session))
 	}
@@ -60,7 +60,7 @@ func (s *supervisor) expire(ctx context.Context, session int64) error {
 }
 
 func (s *supervisor) disconnect(ctx context.Context, session int64) error {
-	done, err := s.onSessions(ctx, s.nodes, "disconnect", session)
+	done, err := s.sendSessionOp(ctx, s.nodes, "disconnect", session)
 	if err == nil && done == 0 && session != 0 {
 		err = fmt.Errorf("%w with a connection: 0x%x", ErrNoSession, uint64(session))
 	}
@@ -70,13 +70,13 @@ func (s *supervisor) disconnect(ctx context.Context, session int64) error {
 // apacheAlternatives gives a workaround for each operation that Apache ZooKeeper does not support.
 //
 // Not advice: the texts only describe the faults that the engine supports.
-var insteadOnApache = map[string]string{
+var apacheAlternatives = map[string]string{
 	"expire":     "stop the client (kill -STOP) for longer than its session timeout, which --tick of 'cluster up' can shorten",
 	"disconnect": "'cluster restart' ends the connections of a server",
 }
 
 // sendSessionOp sends op to each active server in nodes, and returns the sum of the counts that they report.
-func (s *supervisor) onSessions(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
+func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	done := 0
@@ -88,7 +88,7 @@ func (s *supervisor) onSessions(ctx context.Context, nodes []*node, op string, s
 		p := n.proc
 		s.mu.Unlock()
 		if p.control == nil {
-			return 0, fmt.Errorf("%w: %s, or use a cluster with the engine embedded", ErrNotForEngine, insteadOnApache[op])
+			return 0, fmt.Errorf("%w: %s, or use a cluster with the engine embedded", ErrNotForEngine, apacheAlternatives[op])
 		}
 		did, err := p.request(ctx, instruction{Op: op, Session: session})
 		if err != nil && !p.hasExited() {

@@ -63,6 +63,6 @@ func WriteShim(dir, program string) error {
 
 // isShim reports whether WriteShim has written dir.
 func isShim(dir string) bool {
-	text, err := readSmall(filepath.Join(dir, "bin", "zkServer.sh"))
+	text, err := readConfigFile(filepath.Join(dir, "bin", "zkServer.sh"))
 	return err == nil && strings.Contains(text, "'zooctl server shim' has written it") // not advice: the mark of a shim
 }

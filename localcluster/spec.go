@@ -136,11 +136,11 @@ func (e *StateError) Error() string { return fmt.Sprintf("state file %s: %v", e.
 // Unwrap returns the reason.
 func (e *StateError) Unwrap() error { return e.Err }
 
-// goodName is compiled on demand, because most commands do not need it.
-var goodName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$`) })
+// validName is compiled on demand, because most commands do not need it.
+var validName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$`) })
 
 func checkName(name string) error {
-	if !goodName().MatchString(name) {
+	if !validName().MatchString(name) {
 		return fmt.Errorf("%w: cluster name %q: want letters, digits, dots, dashes and underscores, 41 at most", ErrBadSpec, name)
 	}
 	return nil

@@ -42,8 +42,8 @@ type state struct {
 	SkipACL     bool          `json:"skip_acl,omitempty"`
 }
 
-// root returns the directory of this user's clusters.
-func root() (string, error) {
+// clustersDir returns the directory of this user's clusters.
+func clustersDir() (string, error) {
 	base := userdir.State(os.Getenv)
 	if base == "" {
 		variable := "$HOME"
@@ -65,7 +65,7 @@ func dirOf(name string) (string, error) {
 	if err := checkName(name); err != nil {
 		return "", err
 	}
-	r, err := root()
+	r, err := clustersDir()
 	if err != nil {
 		return "", err
 	}
@@ -127,11 +127,11 @@ func (s *state) write(dir string) error {
 }
 
 // superDigest returns USER:HASH for USER:PASSWORD, or "" for none.
-func superDigest(pair string) string {
-	if pair == "" {
+func superDigest(listeners string) string {
+	if listeners == "" {
 		return ""
 	}
-	user, password, _ := strings.Cut(pair, ":")
+	user, password, _ := strings.Cut(listeners, ":")
 	return ops.DigestID(user, password)
 }
 
@@ -162,7 +162,7 @@ func (s *state) match(spec Spec) error {
 // WithServer returns the name of the current user's cluster, running or not, that has a server at one of
 // addrs. It returns "" if there is none.
 func WithServer(addrs []string) (string, error) {
-	all, err := names()
+	all, err := clusterNames()
 	if err != nil {
 		return "", err
 	}
@@ -175,16 +175,16 @@ func WithServer(addrs []string) (string, error) {
 		if err != nil {
 			continue // an unreadable cluster can still be found by its name
 		}
-		if slices.ContainsFunc(addrs, s.serves) {
+		if slices.ContainsFunc(addrs, s.hasClientAddress) {
 			return name, nil
 		}
 	}
 	return "", nil
 }
 
-// names returns the clusters that have a directory.
-func names() ([]string, error) {
-	r, err := root()
+// clusterNames returns the clusters that have a directory.
+func clusterNames() ([]string, error) {
+	r, err := clustersDir()
 	if err != nil {
 		return nil, err
 	}

@@ -74,9 +74,9 @@ type supervisor struct {
 
 // node is one server and its state.
 type node struct {
-	member
+	nodeConfig
 	state         string // "running", or the reason why it is not
-	namedAs       string // the selector that last matched this server; guarded by operationToken
+	lastSelector  string // the selector that last matched this server; guarded by operationToken
 	proc          *process
 	reservedPorts []io.Closer // sockets that hold the server's ports while it is stopped
 }
@@ -91,7 +91,7 @@ func supervisorMain() int {
 	var o supervisorInput
 	dec := json.NewDecoder(os.Stdin)
 	if err := dec.Decode(&o); err != nil {
-		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has exited
+		_ = reporter.Encode(supervisorReport{Fault: toWireError(err)}) // fails if the owner has exited
 		return 1
 	}
 	ctx, abort := context.WithCancelCause(ctx)
@@ -105,7 +105,7 @@ func supervisorMain() int {
 	}()
 	s, status, err := boot(ctx, o)
 	if err != nil {
-		_ = reporter.Encode(supervisorReport{Fault: faultOf(err)}) // fails if the owner has exited
+		_ = reporter.Encode(supervisorReport{Fault: toWireError(err)}) // fails if the owner has exited
 		return 1
 	}
 	return s.serve(ctx, func() error {
@@ -133,7 +133,7 @@ func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, s.end(o.Fresh))
+			err = errors.Join(err, s.shutdown(o.Fresh))
 		}
 	}()
 	if err := makePrivate(o.Dir); err != nil {
@@ -168,7 +168,7 @@ func (s *supervisor) open() (err error) {
 		return err
 	}
 	if s.Fresh {
-		if err := removeDraft(s.Dir); err != nil {
+		if err := removeIncomplete(s.Dir); err != nil {
 			return err
 		}
 	}
@@ -195,7 +195,7 @@ func appendTo(file string) (*os.File, error) {
 
 // serve handles control requests until the cluster shuts down, and returns the exit code.
 func (s *supervisor) serve(ctx context.Context, ready func() error) int {
-	go s.answerAll(ctx)                      // returns when the listener is closed
+	go s.acceptRequests(ctx)                 // returns when the listener is closed
 	defer func() { _ = s.control.Close() }() // it may already be closed
 	if err := ready(); err != nil {
 		s.logf("cannot report readiness to the caller: %v", err)
@@ -220,14 +220,14 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 }
 
 func (s *supervisor) finish(remove bool) int {
-	if err := s.end(remove); err != nil {
+	if err := s.shutdown(remove); err != nil {
 		return 1
 	}
 	return 0
 }
 
-// end stops the servers and releases the lock. With remove, it also deletes the files.
-func (s *supervisor) end(remove bool) error {
+// shutdown stops the servers and releases the lock. With remove, it also deletes the files.
+func (s *supervisor) shutdown(remove bool) error {
 	select {
 	case s.operationToken <- struct{}{}: // wait for the current operation to finish
 	case <-s.ended: // another request has already shut the cluster down
@@ -292,17 +292,17 @@ func (s *supervisor) logf(format string, args ...any) {
 func (s *supervisor) bind(ports *portBlock) ([]net.Listener, error) {
 	host := s.State.bindHost()
 	if s.State.Ports != nil && s.Fresh {
-		return sockets(host, s.State.Ports)
+		return listenAll(host, s.State.Ports)
 	}
 	if s.State.Ports != nil {
 		return rebind(host, s.State.Ports)
 	}
 	if usual := portRange(firstPort, s.State.Size); !s.Temporary && !overlap(usual, s.Avoid) {
-		if all, err := sockets(host, usual); err == nil {
+		if all, err := listenAll(host, usual); err == nil {
 			return all, nil
 		}
 	}
-	return ports.sockets(host, s.State.Size)
+	return ports.listen(host, s.State.Size)
 }
 
 // tail returns the last lines of a server's log, without the lines of Java stack traces. It may contain

@@ -16,15 +16,15 @@ func TestEndWhileEnding(t *testing.T) {
 	}
 	s := &supervisor{operationToken: make(chan struct{}, 1), ended: make(chan struct{}), lock: lock}
 	s.Dir = dir
-	if err := s.end(true); err != nil { // what 'down' does
+	if err := s.shutdown(true); err != nil { // what 'down' does
 		t.Fatal(err)
 	}
 	if isCurrentLock(s.lock, s.Dir) {
 		t.Fatal("the lock is still there")
 	}
 	done := make(chan error, 1)
-	go func() { done <- s.end(false) }() // what the look at the lock does; waited for below
-	close(s.ended)                       // 'down' has answered
+	go func() { done <- s.shutdown(false) }() // what the look at the lock does; waited for below
+	close(s.ended)                            // 'down' has answered
 	select {
 	case err := <-done:
 		if err != nil {

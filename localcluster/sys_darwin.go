@@ -12,7 +12,7 @@ import (
 // does not read stdin gets a companion shell that kills the process group on EOF. The separate process group
 // also covers a suspended server, because the kernel sends SIGHUP and SIGCONT to an orphaned group that
 // contains a stopped process.
-func endWithSupervisor(cmd *exec.Cmd, readsInput bool) error {
+func exitWithSupervisor(cmd *exec.Cmd, readsInput bool) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if !readsInput {
 		const watch = `exec 3<&0; (trap '' HUP; read -r _ <&3; kill -9 0) & exec "$@" 3<&-`

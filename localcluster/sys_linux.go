@@ -9,7 +9,7 @@ import (
 
 // exitWithSupervisor makes the kernel kill a server, even a suspended one, when its supervisor exits. The
 // signal is tied to the thread that started the server; see [starter].
-func endWithSupervisor(cmd *exec.Cmd, _ bool) error {
+func exitWithSupervisor(cmd *exec.Cmd, _ bool) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return nil
 }

@@ -19,7 +19,7 @@ const inheritsFiles = true
 
 // detachAttrs returns the attributes that start a supervisor in a new session, detached from the caller's
 // terminal.
-func waysToDetach() []*syscall.SysProcAttr { return []*syscall.SysProcAttr{{Setsid: true}} }
+func detachAttrs() []*syscall.SysProcAttr { return []*syscall.SysProcAttr{{Setsid: true}} }
 
 // terminate sends SIGTERM.
 func terminate(p *process) error { return p.cmd.Process.Signal(syscall.SIGTERM) }

@@ -22,7 +22,7 @@ const inheritsFiles = false
 // detachAttrs returns the attributes to try, in order, when starting a supervisor. Both hide its console. The
 // first also breaks away from the caller's job object, which may forbid that. Terminals and CI runners kill
 // their job object when the window closes or the step finishes.
-func waysToDetach() []*syscall.SysProcAttr {
+func detachAttrs() []*syscall.SysProcAttr {
 	const apart = windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP
 	return []*syscall.SysProcAttr{{CreationFlags: apart | windows.CREATE_BREAKAWAY_FROM_JOB}, {CreationFlags: apart}}
 }
@@ -38,7 +38,7 @@ var enterJob = sync.OnceValue(func() error {
 })
 
 // exitWithSupervisor makes Windows kill a server, even a suspended one, when its supervisor exits.
-func endWithSupervisor(*exec.Cmd, bool) error { return enterJob() }
+func exitWithSupervisor(*exec.Cmd, bool) error { return enterJob() }
 
 // terminate stops an embedded server by closing its stdin. A Java server has no such mechanism and is killed.
 func terminate(p *process) error {

@@ -12,7 +12,7 @@ import (
 )
 
 // tempPrefix is the name prefix of this package's temporary directories.
-const tempName = "zooctl-"
+const tempPrefix = "zooctl-"
 
 // TempDir creates a temporary directory whose name starts with "zooctl-" followed by name, and returns a
 // function that removes it. If this process is killed first, the user's next call to TempDir removes it.
@@ -28,12 +28,12 @@ func TempDir(name string) (dir string, remove func() error, err error) {
 func newTemp(name string) (string, *flock.Flock, error) {
 	removeAbandoned()
 	for {
-		dir, err := os.MkdirTemp("", tempName+name)
+		dir, err := os.MkdirTemp("", tempPrefix+name)
 		if err != nil {
 			return "", nil, err
 		}
 		lock, err := lockDir(dir)
-		if errors.Is(err, errHeld) { // another process has locked it to remove it
+		if errors.Is(err, errClusterLocked) { // another process has locked it to remove it
 			continue
 		}
 		if err == nil {
@@ -45,7 +45,7 @@ func newTemp(name string) (string, *flock.Flock, error) {
 
 // removeAbandoned removes temporary directories left by killed processes. It ignores errors.
 func removeAbandoned() {
-	found, _ := dirfiles.Match(os.TempDir(), tempName+"*") // newTemp reports an unusable temporary directory
+	found, _ := dirfiles.Match(os.TempDir(), tempPrefix+"*") // newTemp reports an unusable temporary directory
 	for _, dir := range found {
 		suffix := dir[strings.LastIndexByte(dir, '-')+1:]
 		info, err := os.Lstat(dir)

@@ -27,8 +27,8 @@ const (
 	clientFile = "client.pem"
 )
 
-// certificateTime is the validity of certificates, which outlasts any test cluster.
-const certificateTime = 10 * 365 * 24 * time.Hour
+// certificateValidity is the validity of certificates, which outlasts any test cluster.
+const certificateValidity = 10 * 365 * 24 * time.Hour
 
 // tlsDir returns the directory of the TLS files.
 func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
@@ -36,7 +36,7 @@ func tlsDir(dir string) string { return filepath.Join(dir, "tls") }
 // makeTLS creates a certificate authority, a server certificate for hosts, and a client certificate in dir.
 // It keeps existing files if they are valid for the first host.
 func makeTLS(dir string, hosts []string) error {
-	if certifiesBest(dir, hosts) {
+	if hasCertificateFor(dir, hosts) {
 		return nil
 	}
 	if err := os.Remove(filepath.Join(dir, caFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -83,33 +83,33 @@ func makeTLS(dir string, hosts []string) error {
 
 // hasCertificateFor reports whether the TLS files exist and the server certificate covers hosts[0], the
 // address announced to clients. That can become false when the cluster moves to another address.
-func certifiesBest(dir string, hosts []string) bool {
+func hasCertificateFor(dir string, hosts []string) bool {
 	cfg, err := loadTLS(dir, serverFile)
 	return err == nil && cfg.Certificates[0].Leaf.VerifyHostname(hosts[0]) == nil
 }
 
 // sign generates a key and a PEM certificate for it, signed by parentKey. If parentKey is nil, the
 // certificate is self-signed.
-func sign(c, parent *x509.Certificate, by *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte, error) {
+func sign(c, parent *x509.Certificate, parentKey *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
 	}
-	if by == nil {
-		by = key
+	if parentKey == nil {
+		parentKey = key
 	}
 	if c.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120)); err != nil {
 		return nil, nil, err
 	}
-	c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(certificateTime)
-	der, err := x509.CreateCertificate(rand.Reader, c, parent, key.Public(), by)
+	c.NotBefore, c.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(certificateValidity)
+	der, err := x509.CreateCertificate(rand.Reader, c, parent, key.Public(), parentKey)
 	return key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), err
 }
 
 // loadTLS loads the CA and certFile, which is serverFile or clientFile. Client certificates are optional;
 // servers use them as identities.
-func loadTLS(dir, side string) (*tls.Config, error) {
-	cert, err := tls.LoadX509KeyPair(filepath.Join(dir, side), filepath.Join(dir, side))
+func loadTLS(dir, certFile string) (*tls.Config, error) {
+	cert, err := tls.LoadX509KeyPair(filepath.Join(dir, certFile), filepath.Join(dir, certFile))
 	if err != nil {
 		return nil, err
 	}

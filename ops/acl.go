@@ -17,7 +17,7 @@ func (c *Conn) ACL(ctx context.Context, path string) ([]ACL, Stat, error) {
 		return nil, Stat{}, wrapError("acl get", path, err)
 	}
 	var r wire.GetACLResponse
-	err := c.ask(ctx, "acl get", wire.OpGetACL, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
+	err := c.doAndDecode(ctx, "acl get", wire.OpGetACL, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.ACL, statOf(&r.Stat), err
 }
 
@@ -27,7 +27,7 @@ func (c *Conn) SetACL(ctx context.Context, path string, acl []ACL, version int32
 		return Stat{}, wrapError("acl set", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "acl set", wire.OpSetACL, path, &wire.SetACLRequest{Path: addChroot(c.cfg.Chroot, path), ACL: acl, Version: version}, &s)
+	err := c.doAndDecode(ctx, "acl set", wire.OpSetACL, path, &wire.SetACLRequest{Path: addChroot(c.cfg.Chroot, path), ACL: acl, Version: version}, &s)
 	return statOf(&s), err
 }
 
@@ -44,7 +44,7 @@ func (c *Conn) ACLs(ctx context.Context, paths []string) ([]FoundACL, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := (reader{c: c}).readEach(ctx, all, wire.OpGetACL); err != nil {
+	if err := (bulkReader{c: c}).readEach(ctx, all, wire.OpGetACL); err != nil {
 		return nil, err
 	}
 	found := make([]FoundACL, len(all))

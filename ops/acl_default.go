@@ -19,7 +19,7 @@ func (c *Conn) DefaultACL(ctx context.Context, path string) ([]wire.ACL, error) 
 	if err := CheckPath(path + "0"); err != nil { // path may be the prefix of a sequential znode
 		return nil, wrapError("create", path, err)
 	}
-	acl, err := c.newACLChoice(ctx).bySetting(ctx, addChroot(c.cfg.Chroot, path))
+	acl, err := c.newACLResolver(ctx).configuredACL(ctx, addChroot(c.cfg.Chroot, path))
 	return acl, wrapError("create", path, err)
 }
 
@@ -37,21 +37,21 @@ func lacksACL(op wire.MultiOp) bool {
 //   - Inside a recipe, use the ACL of the recipe's path, unless that ACL is open or cannot be copied.
 //   - Use the session's ParentACL or DefaultACL setting.
 //   - Grant all permissions to every client.
-type aclChoice struct {
-	c       *Conn
-	recipe  *recipeScope // nil for writes outside a recipe
-	guesses bool         // assume that unknown ACLs are open, and verify them after the write
+type aclResolver struct {
+	c          *Conn
+	recipe     *recipeScope // nil for writes outside a recipe
+	assumeOpen bool         // assume that unknown ACLs are open, and verify them after the write
 
 	known    map[string]pathACL
-	made     map[string]bool // paths in known that this transaction creates
+	created  map[string]bool // paths in known that this transaction creates
 	verify   []string        // paths whose ACL is read right after the transaction
 	exposed  []string        // topmost znodes that a recipe creates with an open ACL
 	warnings []string
 }
 
-func (c *Conn) newACLChoice(ctx context.Context) *aclChoice {
+func (c *Conn) newACLResolver(ctx context.Context) *aclResolver {
 	recipe, _ := ctx.Value(recipeKey{}).(*recipeScope)
-	return &aclChoice{c: c, recipe: recipe, known: make(map[string]pathACL), made: make(map[string]bool)}
+	return &aclResolver{c: c, recipe: recipe, known: make(map[string]pathACL), created: make(map[string]bool)}
 }
 
 func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.DefaultACL) > 0 }
@@ -59,7 +59,7 @@ func (c *Conn) hasACLSetting() bool { return c.cfg.ParentACL || len(c.cfg.Defaul
 // mayAssumeOpenACL reports whether a transaction may skip the round trip that reads an ACL first. An
 // unauthenticated session can rarely write below a restricted path, so the assumption is almost always right.
 // It is made only for znodes that hold nothing sensitive, such as those in a lock's queue.
-func (c *Conn) mayGuess(ctx context.Context, txn []wire.MultiOp) bool {
+func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
 	if c.hasACLSetting() || len(c.auth()) > 0 || c.cfg.TLS != nil || c.cfg.Kerberos != nil {
 		return false
 	}
@@ -69,7 +69,7 @@ func (c *Conn) mayGuess(ctx context.Context, txn []wire.MultiOp) bool {
 }
 
 // fill returns the transaction with an ACL for every znode.
-func (a *aclChoice) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
+func (a *aclResolver) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
 	txn = slices.Clone(txn)
 	for i := range txn {
 		op := &txn[i]
@@ -81,9 +81,9 @@ func (a *aclChoice) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiO
 				op.Create.ACL = op.OpenACL
 			}
 		}
-		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.home(path) == "" {
+		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.aclSource(path) == "" {
 			a.known[path] = pathACL{entries: op.Create.ACL}
-			a.made[path] = true
+			a.created[path] = true
 		}
 	}
 	return txn, nil
@@ -94,19 +94,19 @@ func isSequential(op wire.MultiOp) bool {
 	return flags == wire.FlagSequential || flags == wire.FlagEphemeral|wire.FlagSequential || flags == wire.FlagTTLSeq
 }
 
-func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
+func (a *aclResolver) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 	path := op.Create.Path
-	if home := a.recipe.home(path); home != "" {
-		op.Create.ACL, err = a.recipeACL(ctx, home, path)
+	if recipePath := a.recipe.aclSource(path); recipePath != "" {
+		op.Create.ACL, err = a.recipeACL(ctx, recipePath, path)
 		return err
 	}
-	if op.Create.ACL, err = a.bySetting(ctx, path); err != nil || a.recipe == nil {
+	if op.Create.ACL, err = a.configuredACL(ctx, path); err != nil || a.recipe == nil {
 		return err
 	}
 	parent := Parent(path)
-	if !a.c.hasACLSetting() && !a.made[parent] {
-		a.exposed = appendNew(a.exposed, path)
-		a.verify = appendNew(a.verify, parent)
+	if !a.c.hasACLSetting() && !a.created[parent] {
+		a.exposed = appendUnique(a.exposed, path)
+		a.verify = appendUnique(a.verify, parent)
 	}
 	if op.Op != wire.OpCreateContainer || isOpen(op.Create.ACL) {
 		return nil
@@ -122,34 +122,34 @@ func (a *aclChoice) fillOne(ctx context.Context, op *wire.MultiOp) (err error) {
 }
 
 // recipeACL returns the ACL for a znode that belongs to the recipe at recipePath.
-func (a *aclChoice) recipeACL(ctx context.Context, home, path string) ([]wire.ACL, error) {
-	found, err := a.lookUp(ctx, home)
+func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([]wire.ACL, error) {
+	found, err := a.lookUp(ctx, recipePath)
 	switch {
 	case err != nil:
 		return nil, err
 	case found.missing:
-		return a.bySetting(ctx, home)
+		return a.configuredACL(ctx, recipePath)
 	case isOpen(found.entries):
-		acl, err := a.bySetting(ctx, path)
-		if !isOpen(acl) && !a.made[home] {
-			a.warnings = appendNew(a.warnings, closeOthers.With(a.displayPath(home)))
+		acl, err := a.configuredACL(ctx, path)
+		if !isOpen(acl) && !a.created[recipePath] {
+			a.warnings = appendUnique(a.warnings, closeOthers.With(a.displayPath(recipePath)))
 		}
 		return acl, err
 	case !found.partial:
 		return found.entries, nil
 	case a.c.cfg.ParentACL:
-		return nil, a.cannotCopy(home)
+		return nil, a.cannotCopy(recipePath)
 	case a.c.hasACLSetting():
-		a.warn("new znodes of %s get the ACL of --default-acl, because "+hiddenACL+"; clients that it does not name cannot use them", home)
+		a.warn("new znodes of %s get the ACL of --default-acl, because "+hiddenACL+"; clients that it does not name cannot use them", recipePath)
 	default:
-		a.warn("new znodes of %s are open to every client, because "+hiddenACL+"; grant it the permission a there, or set --default-acl", home)
+		a.warn("new znodes of %s are open to every client, because "+hiddenACL+"; grant it the permission a there, or set --default-acl", recipePath)
 	}
-	return a.bySetting(ctx, path)
+	return a.configuredACL(ctx, path)
 }
 
 const hiddenACL = "the servers hide the ACL of that path, or its password hashes, from this session"
 
-func (a *aclChoice) bySetting(ctx context.Context, path string) ([]wire.ACL, error) {
+func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.ACL, error) {
 	if !a.c.hasACLSetting() {
 		return wire.WorldACL(), nil
 	}
@@ -162,27 +162,27 @@ func (a *aclChoice) bySetting(ctx context.Context, path string) ([]wire.ACL, err
 	case err != nil:
 		return nil, err
 	case found.missing && parent != "/":
-		return a.bySetting(ctx, parent)
+		return a.configuredACL(ctx, parent)
 	case found.partial:
 		return nil, a.cannotCopy(parent)
 	}
 	return found.entries, nil
 }
 
-func (a *aclChoice) cannotCopy(path string) error {
+func (a *aclResolver) cannotCopy(path string) error {
 	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
 }
 
 // lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, lookUp adds
 // the path to a.verify.
-func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
+func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) {
 	if found, ok := a.known[path]; ok {
 		return found, nil
 	}
 	found, recent := a.recipe.cachedACL(path)
 	switch {
 	case recent:
-	case a.guesses:
+	case a.assumeOpen:
 		found = pathACL{entries: wire.WorldACL()}
 	default:
 		var err error
@@ -191,15 +191,15 @@ func (a *aclChoice) lookUp(ctx context.Context, path string) (pathACL, error) {
 		}
 		a.recipe.cacheACL(path, found)
 	}
-	if recent || a.guesses || found.missing {
-		a.verify = appendNew(a.verify, path)
+	if recent || a.assumeOpen || found.missing {
+		a.verify = appendUnique(a.verify, path)
 	}
 	a.known[path] = found
 	return found, nil
 }
 
 // report emits the ACL warnings after the transaction has been applied.
-func (a *aclChoice) report() {
+func (a *aclResolver) report() {
 	const use = wire.PermAll &^ wire.PermAdmin
 	for _, path := range a.exposed {
 		above, ok := a.known[Parent(path)]
@@ -212,12 +212,12 @@ func (a *aclChoice) report() {
 	}
 }
 
-func (a *aclChoice) warn(format, path string) {
-	a.warnings = appendNew(a.warnings, fmt.Sprintf(format, a.displayPath(path)))
+func (a *aclResolver) warn(format, path string) {
+	a.warnings = appendUnique(a.warnings, fmt.Sprintf(format, a.displayPath(path)))
 }
 
 // displayPath strips the chroot from a path for use in a message. Paths outside the chroot are unchanged.
-func (a *aclChoice) displayPath(path string) string {
+func (a *aclResolver) displayPath(path string) string {
 	if chroot := a.c.cfg.Chroot; chroot != "" && covers(chroot, path, true) {
 		return stripChroot(chroot, path)
 	}
@@ -230,7 +230,7 @@ func (c *Conn) warn(line string) {
 	}
 }
 
-func appendNew(list []string, s string) []string {
+func appendUnique(list []string, s string) []string {
 	if slices.Contains(list, s) {
 		return list
 	}

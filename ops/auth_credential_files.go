@@ -76,7 +76,7 @@ func (k *KeyStore) readRoots(previous []*x509.Certificate) ([]*x509.Certificate,
 	}
 	roots, err := keystore.Certificates(s)
 	isLost := func(old *x509.Certificate) bool { return !slices.ContainsFunc(roots, old.Equal) }
-	if err == nil && s.IsCutOff() && slices.ContainsFunc(previous, isLost) {
+	if err == nil && s.IsTruncated() && slices.ContainsFunc(previous, isLost) {
 		return nil, fmt.Errorf("%s: the file is truncated", k.File)
 	}
 	return roots, err

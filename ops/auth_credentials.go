@@ -39,24 +39,24 @@ func (c credentials) certificate() []byte {
 
 // credentialReloader rereads credential files for each connection, so that they can be rotated. It outlives a
 // session, because a file may be half-written at the moment the next session is opened.
-type renewal struct {
+type credentialReloader struct {
 	mu       sync.Mutex
-	readable credentials       // the last good content of each file
+	lastGood credentials       // the last good content of each file
 	accepted credentials       // used by the last successful connection
 	problems map[string]string // last problem reported for each file
 }
 
 // reloaders caches *credentialReloader values, keyed by a hash of the file names and their initial content.
-var renewals sync.Map
+var reloaders sync.Map
 
-func renewalOf(secure *TLS, ids []Auth) *renewal {
+func reloaderFor(secure *TLS, ids []Auth) *credentialReloader {
 	first := credentials{tls: secure, secrets: make(map[string][]byte)}
 	for _, id := range ids {
 		if id.File != "" {
 			first.secrets[id.File] = id.Data
 		}
 	}
-	r := &renewal{readable: first, accepted: first, problems: make(map[string]string)}
+	r := &credentialReloader{lastGood: first, accepted: first, problems: make(map[string]string)}
 	if len(first.secrets) == 0 && !secure.hasFiles() {
 		return r
 	}
@@ -69,17 +69,17 @@ func renewalOf(secure *TLS, ids []Auth) *renewal {
 			key.Write(root.Raw)
 		}
 	}
-	shared, _ := renewals.LoadOrStore(string(key.Sum(nil)), r)
-	return shared.(*renewal) //nolint:errcheck // nothing else is stored
+	shared, _ := reloaders.LoadOrStore(string(key.Sum(nil)), r)
+	return shared.(*credentialReloader) //nolint:errcheck // nothing else is stored
 }
 
 func (t *TLS) hasFiles() bool { return t != nil && (t.RootsFrom != nil || t.CertificateFrom != nil) }
 
 // read rereads the files. For an unusable file it keeps the last good content. It calls warn, which may be
 // nil, once for each problem.
-func (r *renewal) read(warn func(string)) credentials {
+func (r *credentialReloader) read(warn func(string)) credentials {
 	r.mu.Lock()
-	c := credentials{r.readable.tls, maps.Clone(r.readable.secrets)}
+	c := credentials{r.lastGood.tls, maps.Clone(r.lastGood.secrets)}
 	r.mu.Unlock()
 	for file, previous := range c.secrets {
 		if secret, err := readSecret(file, previous); r.isUsable(file, err, "secret", warn) {
@@ -101,12 +101,12 @@ func (r *renewal) read(warn func(string)) credentials {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.readable = c
+	r.lastGood = c
 	return c
 }
 
 // isUsable reports whether err is nil. It warns about err unless that would repeat the file's last warning.
-func (r *renewal) isUsable(file string, err error, what string, warn func(string)) bool {
+func (r *credentialReloader) isUsable(file string, err error, what string, warn func(string)) bool {
 	if warn == nil {
 		return err == nil
 	}
@@ -125,13 +125,13 @@ func (r *renewal) isUsable(file string, err error, what string, warn func(string
 }
 
 // accept records that a server has opened a session with c.
-func (r *renewal) accept(c credentials) {
+func (r *credentialReloader) accept(c credentials) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.accepted = c
 }
 
-func (r *renewal) lastAccepted() credentials {
+func (r *credentialReloader) lastAccepted() credentials {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.accepted
@@ -139,12 +139,12 @@ func (r *renewal) lastAccepted() credentials {
 
 // fallback returns the last accepted credentials if err shows that a server rejected newer ones. It never
 // rolls back the trusted certificates, because a removed issuer must not be trusted again.
-func (r *renewal) fallback(refused credentials, err error) (old credentials, found bool) {
+func (r *credentialReloader) fallback(refused credentials, err error) (old credentials, found bool) {
 	old = r.lastAccepted()
 	switch {
 	case errors.Is(err, errSASL) && !maps.EqualFunc(old.secrets, refused.secrets, bytes.Equal):
 		return credentials{refused.tls, old.secrets}, true
-	case refusesCertificate(err) && !bytes.Equal(old.certificate(), refused.certificate()) && !hasEnded(old.tls.Certificate):
+	case isClientCertRejection(err) && !bytes.Equal(old.certificate(), refused.certificate()) && !isCertExpired(old.tls.Certificate):
 		secure := *refused.tls
 		secure.Certificate = old.tls.Certificate
 		return credentials{&secure, refused.secrets}, true
@@ -154,16 +154,16 @@ func (r *renewal) fallback(refused credentials, err error) (old credentials, fou
 
 // isClientCertRejection reports whether err may mean that the server rejected the client certificate. Some
 // servers close the connection without a TLS alert.
-func refusesCertificate(err error) bool {
+func isClientCertRejection(err error) bool {
 	return errors.Is(err, errClientCertificate) || errors.Is(err, errHandshake)
 }
 
-func hasEnded(cert *tls.Certificate) bool {
+func isCertExpired(cert *tls.Certificate) bool {
 	return cert != nil && cert.Leaf != nil && time.Now().After(cert.Leaf.NotAfter)
 }
 
 // annotateError adds the name of the credential file that probably caused err.
-func (c credentials) blame(err error) error {
+func (c credentials) annotateError(err error) error {
 	if c.tls == nil {
 		return err
 	}
@@ -174,9 +174,9 @@ func (c credentials) blame(err error) error {
 	if c.tls.CertificateFrom != nil {
 		where = " in " + c.tls.CertificateFrom.File
 	}
-	refused := refusesCertificate(err) || errors.Is(err, errClosed) || errors.Is(err, errLimit)
+	refused := isClientCertRejection(err) || errors.Is(err, errClosedByServer) || errors.Is(err, errConnectionLimit)
 	switch {
-	case refused && hasEnded(c.tls.Certificate):
+	case refused && isCertExpired(c.tls.Certificate):
 		return fmt.Errorf("%w%s expired at %s", errClientCertificate, where, c.tls.Certificate.Leaf.NotAfter.Format(time.RFC3339))
 	case errors.Is(err, errClientCertificate) && where != "":
 		return fmt.Errorf("%w; it is%s", err, where)

@@ -26,5 +26,5 @@ func (c *Conn) IsReserved(path string) bool {
 		return covers("/zookeeper", full, true)
 	}
 	kind, _ := c.serverKind(c.ctx) // without a server, the caller's next request fails
-	return kind == kindKeeper
+	return kind == kindClickHouseKeeper
 }

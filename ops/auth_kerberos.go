@@ -56,7 +56,7 @@ var errTwoSASL = errors.New("a session can have only one SASL identity: use eith
 
 // fetchTicket obtains the service ticket for the attempt's server, waiting at most limit. It runs before the
 // connect request, so that the session is not stuck, unauthenticated, on a server while the KDC is slow.
-func (a *attempt) fetchTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
+func (a *connectAttempt) fetchTicket(ctx context.Context, client *kerberos.Client, limit time.Duration) (err error) {
 	if client == nil {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (a *attempt) fetchTicket(ctx context.Context, client *kerberos.Client, limi
 }
 
 // logIn authenticates with the prepared ticket.
-func (a *attempt) logIn() error {
+func (a *connectAttempt) logIn() error {
 	return kerberosError(a.login.Run(func(token []byte) ([]byte, error) {
 		reply, err := a.exchange(token)
 		if errors.Is(err, errSASL) {

@@ -27,7 +27,7 @@ var errNoSASL = fmt.Errorf("%w: the server offers no SASL DIGEST-MD5: ZooKeeper 
 
 // authenticate authenticates "user:password" with SASL DIGEST-MD5: the server sends a challenge, the client a
 // response, and the server proves that it knows the password too.
-func (a *attempt) authenticate(identity string) error {
+func (a *connectAttempt) authenticate(identity string) error {
 	user, password, ok := strings.Cut(identity, ":")
 	if !ok || user == "" {
 		return fmt.Errorf("%w: the secret of a SASL identity is USER:PASSWORD", ErrNoAuth)
@@ -74,7 +74,7 @@ func answerDigest(challenge, cnonce, user, password string) (response, proof str
 }
 
 // exchange sends a token and returns the server's token.
-func (a *attempt) exchange(token []byte) ([]byte, error) {
+func (a *connectAttempt) exchange(token []byte) ([]byte, error) {
 	h := wire.RequestHeader{Xid: 1, Op: wire.OpSASL}
 	if token == nil {
 		token = []byte{}

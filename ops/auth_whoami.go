@@ -10,7 +10,7 @@ import (
 // not support that: [ErrUnsupported].
 func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
 	var r wire.Identities
-	err := c.ask(ctx, "whoami", wire.OpWhoAmI, "", nil, &r)
+	err := c.doAndDecode(ctx, "whoami", wire.OpWhoAmI, "", nil, &r)
 	return r, err
 }
 
@@ -18,7 +18,7 @@ func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
 // [ErrUnsupported].
 func (c *Conn) Ephemerals(ctx context.Context) ([]string, error) {
 	var r wire.GetChildrenResponse
-	err := c.ask(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: addChroot(c.cfg.Chroot, "/")}, &r)
+	err := c.doAndDecode(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: addChroot(c.cfg.Chroot, "/")}, &r)
 	for i, path := range r.Children {
 		r.Children[i] = stripChroot(c.cfg.Chroot, path)
 	}

@@ -29,12 +29,12 @@ type Found struct {
 // replies in flight, estimating their size from a random sample. A missing or unreadable znode is reported in
 // [Found.Err] and does not fail the call.
 func (c *Conn) ReadAll(ctx context.Context, paths []string, want Want) ([]Found, error) {
-	r := reader{c: c}
+	r := bulkReader{c: c}
 	return readPaced(ctx, paths, func(some []*Visit) error {
 		if err := r.read(ctx, some, want); err != nil || !want.HideKeepers {
 			return err
 		}
-		return r.hideKeepers(ctx, some)
+		return r.hidePlaceholders(ctx, some)
 	})
 }
 
@@ -85,15 +85,15 @@ func filter(all []*Visit, keep func(*Visit) bool) []*Visit {
 	return some
 }
 
-// reader chooses the requests that read many znodes.
-type reader struct {
+// bulkReader chooses the requests that read many znodes.
+type bulkReader struct {
 	c      *Conn
 	pinned *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost
 	watch  bool         // each read sets a one-time watch
 }
 
 // read fills in the fields that want selects.
-func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
+func (r bulkReader) read(ctx context.Context, all []*Visit, want Want) error {
 	var reads []wire.Op
 	switch {
 	case want.Data:
@@ -113,8 +113,8 @@ func (r reader) read(ctx context.Context, all []*Visit, want Want) error {
 }
 
 // readEach sends the same reads for each znode that has no error yet.
-func (r reader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) error {
-	p := readPass{reader: r, reads: reads, unread: all}
+func (r bulkReader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) error {
+	p := readPass{bulkReader: r, reads: reads, unread: all}
 	return p.run(ctx)
 }
 
@@ -122,14 +122,14 @@ func (r reader) readEach(ctx context.Context, all []*Visit, reads ...wire.Op) er
 // trip. On a high-latency link it is faster to fetch the sizes first, unless there are very few or very many
 // values.
 const (
-	distantRoundTrip = 2 * time.Millisecond
-	fewValues        = 32
-	manyValues       = 1000
+	highLatency = 2 * time.Millisecond
+	fewValues   = 32
+	manyValues  = 1000
 )
 
 // readSizes reads the Stat of znodes before their values, if that saves time.
-func (r reader) readSizes(ctx context.Context, all []*Visit) error {
-	if len(all) <= fewValues || len(all) > manyValues || r.c.roundTrip() < distantRoundTrip {
+func (r bulkReader) readSizes(ctx context.Context, all []*Visit) error {
+	if len(all) <= fewValues || len(all) > manyValues || r.c.minRoundTrip() < highLatency {
 		return nil
 	}
 	return r.readEach(ctx, filter(all, func(v *Visit) bool { return !v.hasStat() }), wire.OpExists)

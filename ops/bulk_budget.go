@@ -16,8 +16,8 @@ const replyBudget = 16 << 20
 // A connection loss during a bulk read may mean that the read overloaded the server. For a while afterwards,
 // only one batch is sent at a time, and each connection loss shrinks the batches further.
 const (
-	cutDivisor  = 4
-	cautionTime = time.Minute // how long batches stay small after the last connection loss
+	batchShrinkFactor = 4
+	batchShrinkPeriod = time.Minute // how long batches stay small after the last connection loss
 )
 
 // readBudget shares replyBudget among the bulk reads of a session.
@@ -25,15 +25,15 @@ type readBudget struct {
 	bytes     *semaphore.Weighted
 	readValue atomic.Bool // a bulk read has asked for a single value
 
-	mu      sync.Mutex
-	divisor int
-	until   time.Time // when divisor no longer applies
-	lastCut *zkTransport
-	value   int // assumed size of a value that has not been read
+	mu            sync.Mutex
+	divisor       int
+	until         time.Time // when divisor no longer applies
+	lastLostConn  *zkTransport
+	maxValueBytes int // assumed size of a value that has not been read
 }
 
 func newReadBudget(maxBuffer int) *readBudget {
-	return &readBudget{bytes: semaphore.NewWeighted(replyBudget), value: max(maxBuffer, MaxRequest)}
+	return &readBudget{bytes: semaphore.NewWeighted(replyBudget), maxValueBytes: max(maxBuffer, MaxRequest)}
 }
 
 // reserve waits until replies of this size fit into the budget.
@@ -58,14 +58,14 @@ func (b *readBudget) batchDivisor() int {
 }
 
 // recordDisconnect shrinks the batch size because connection s was lost during a batch.
-func (b *readBudget) noteCut(s *zkTransport) {
-	divisor := min(b.batchDivisor()*cutDivisor, maxInFrame)
+func (b *readBudget) recordDisconnect(s *zkTransport) {
+	divisor := min(b.batchDivisor()*batchShrinkFactor, maxPerMultiRead)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.lastCut != s {
-		b.lastCut = s
+	if b.lastLostConn != s {
+		b.lastLostConn = s
 		b.divisor = divisor
-		b.until = time.Now().Add(cautionTime)
+		b.until = time.Now().Add(batchShrinkPeriod)
 	}
 }
 
@@ -73,12 +73,12 @@ func (b *readBudget) noteCut(s *zkTransport) {
 func (b *readBudget) valueBytes() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.value
+	return b.maxValueBytes
 }
 
 // noteValue records the size of a value. The servers may have a larger jute.maxbuffer than the Config says.
 func (b *readBudget) noteValue(size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.value = max(b.value, size)
+	b.maxValueBytes = max(b.maxValueBytes, size)
 }

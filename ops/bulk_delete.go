@@ -14,12 +14,12 @@ import (
 
 // The limits of the transactions that delete many znodes.
 const (
-	deleteZnodes = 500 // maximum znodes per transaction
-	deleteFrames = 6   // maximum transactions in flight
+	maxDeleteBatch     = 500 // maximum znodes per transaction
+	maxDeletesInFlight = 6   // maximum transactions in flight
 )
 
 // deleteGracePeriod limits the wait for in-flight deletions after the context is cancelled.
-const lastReply = time.Second
+const deleteGracePeriod = time.Second
 
 // deleteTarget is a znode to delete.
 type deleteTarget struct {
@@ -31,45 +31,45 @@ type deleteTarget struct {
 
 // bulkDeleter deletes many znodes with pipelined transactions. Servers apply the requests of a connection in
 // order, so a parent's deletion can be sent before its children's deletions are acknowledged.
-type deletion struct {
-	c       *Conn
-	opts    RemoveOptions
-	request context.Context // outlives the caller's context, so that in-flight deletions are counted
-	cancel  context.CancelFunc
-	began   time.Time
+type bulkDeleter struct {
+	c          *Conn
+	opts       RemoveOptions
+	requestCtx context.Context // outlives the caller's context, so that in-flight deletions are counted
+	cancel     context.CancelFunc
+	began      time.Time
 
 	removed         int
 	undeleted       Failures // znodes that still exist, with the reasons
 	next            []deleteTarget
 	bytes           int // size of next
 	maxRequestBytes int // maximum size of a request
-	sent            []transaction
+	sent            []deleteBatch
 	lostConnections int // lost connections since a znode was last deleted
 }
 
 // deleteBatch is a delete transaction that is waiting for its reply.
-type transaction struct {
-	victims []deleteTarget
+type deleteBatch struct {
+	targets []deleteTarget
 	ops     []wire.MultiOp
 	call    *call
 }
 
-func (c *Conn) newDeletion(ctx context.Context, opts RemoveOptions) *deletion {
-	d := &deletion{c: c, opts: opts, began: time.Now(), maxRequestBytes: c.batchBytes()}
-	d.request, d.cancel = withGracePeriod(ctx, lastReply)
+func (c *Conn) newBulkDeleter(ctx context.Context, opts RemoveOptions) *bulkDeleter {
+	d := &bulkDeleter{c: c, opts: opts, began: time.Now(), maxRequestBytes: c.batchBytes()}
+	d.requestCtx, d.cancel = withGracePeriod(ctx, deleteGracePeriod)
 	return d
 }
 
-func (d *deletion) close() { d.cancel() }
+func (d *bulkDeleter) close() { d.cancel() }
 
 // deleteAll deletes znodes in the given order and records the results in d.removed and d.undeleted. It checks
 // ctx between transactions.
-func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[deleteTarget, error]) error {
+func (d *bulkDeleter) deleteAll(ctx context.Context, targets iter.Seq2[deleteTarget, error]) error {
 	if d.c.cfg.ReadOnly && dryrun.From(ctx) == nil {
 		return wrapError("rm", "", ErrReadOnly)
 	}
 	d.undeleted = nil
-	err := d.sendAll(ctx, victims)
+	err := d.sendAll(ctx, targets)
 	for err == nil && len(d.sent) > 0 {
 		err = d.receive(ctx)
 	}
@@ -86,9 +86,9 @@ func (d *deletion) deleteAll(ctx context.Context, victims iter.Seq2[deleteTarget
 	return err
 }
 
-func (d *deletion) sendAll(ctx context.Context, victims iter.Seq2[deleteTarget, error]) error {
+func (d *bulkDeleter) sendAll(ctx context.Context, targets iter.Seq2[deleteTarget, error]) error {
 	d.next, d.bytes = nil, 0
-	for v, err := range victims {
+	for v, err := range targets {
 		if err != nil {
 			return err
 		}
@@ -104,92 +104,92 @@ func (d *deletion) sendAll(ctx context.Context, victims iter.Seq2[deleteTarget, 
 }
 
 // batchSize returns how many znodes to delete in a transaction.
-func (d *deletion) batchSize() int {
+func (d *bulkDeleter) batchSize() int {
 	if d.opts.Rate > 0 {
-		return min(deleteZnodes, max(1, d.opts.Rate/10)) // ten transactions per second are smooth enough
+		return min(maxDeleteBatch, max(1, d.opts.Rate/10)) // ten transactions per second are smooth enough
 	}
-	return deleteZnodes
+	return maxDeleteBatch
 }
 
 // send sends the next transaction.
-func (d *deletion) send(ctx context.Context) error {
-	victims := d.next
+func (d *bulkDeleter) send(ctx context.Context) error {
+	targets := d.next
 	d.next, d.bytes = nil, 0
-	if len(victims) == 0 {
+	if len(targets) == 0 {
 		return nil
 	}
-	if err := d.waitForRate(ctx, len(victims)); err != nil {
+	if err := d.waitForRate(ctx, len(targets)); err != nil {
 		return err
 	}
-	for len(d.sent) >= deleteFrames {
+	for len(d.sent) >= maxDeletesInFlight {
 		if err := d.receive(ctx); err != nil {
 			return err
 		}
 	}
-	t := transaction{victims: victims, ops: make([]wire.MultiOp, len(victims))}
-	for i, v := range victims {
+	t := deleteBatch{targets: targets, ops: make([]wire.MultiOp, len(targets))}
+	for i, v := range targets {
 		t.ops[i] = DeleteOp(v.path, v.version)
 	}
-	s, err := d.c.awaitTransport(d.request)
+	s, err := d.c.awaitTransport(d.requestCtx)
 	if err != nil {
-		return wrapError("rm", victims[0].path, err)
+		return wrapError("rm", targets[0].path, err)
 	}
 	for len(d.sent) > 0 && d.sent[0].call.s != s { // after a reconnect, children must still go before their parents
 		if err := d.receive(ctx); err != nil {
 			return err
 		}
 	}
-	t.call = &s.send(d.request, request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: d.c.withChroot(t.ops)}})[0]
+	t.call = &s.send(d.requestCtx, request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: d.c.withChroot(t.ops)}})[0]
 	d.sent = append(d.sent, t)
 	return nil
 }
 
 // waitForRate sleeps until the rate limit allows n more deletions.
-func (d *deletion) waitForRate(ctx context.Context, n int) error {
+func (d *bulkDeleter) waitForRate(ctx context.Context, n int) error {
 	if d.opts.Rate > 0 {
-		due := time.Duration(float64(d.removed+d.underWay()+n) / float64(d.opts.Rate) * float64(time.Second))
+		due := time.Duration(float64(d.removed+d.inFlight()+n) / float64(d.opts.Rate) * float64(time.Second))
 		await.Pause(ctx, due-time.Since(d.began))
 	}
 	return context.Cause(ctx)
 }
 
-func (d *deletion) underWay() int {
+func (d *bulkDeleter) inFlight() int {
 	n := 0
 	for _, t := range d.sent {
-		n += len(t.victims)
+		n += len(t.targets)
 	}
 	return n
 }
 
 // receive waits for the reply to the oldest transaction. If the transaction failed, receive deletes its
 // znodes individually. If the outcome is unknown, it first checks which of them still exist.
-func (d *deletion) receive(ctx context.Context) error {
+func (d *bulkDeleter) receive(ctx context.Context) error {
 	t := d.sent[0]
 	d.sent = d.sent[1:]
-	reply, err := t.call.receive(d.request)
+	reply, err := t.call.receive(d.requestCtx)
 	switch {
 	case err == nil:
 		err = d.c.multiError(t.ops, reply)
-	case mayRepeat(err) && await.Pause(ctx, await.Jitter(RetryPause)):
-		_, err = d.c.Multi(d.request, t.ops)
+	case isRetryable(err) && await.Pause(ctx, await.Jitter(RetryPause)):
+		_, err = d.c.Multi(d.requestCtx, t.ops)
 	}
 	switch {
 	case err == nil:
-		d.countRemoved(len(t.victims))
+		d.countRemoved(len(t.targets))
 		return nil
 	case errors.Is(err, ErrOutcomeUnknown):
-		left, err := d.lookAgain(t.victims)
+		left, err := d.stillExisting(t.targets)
 		if err != nil {
 			return err
 		}
 		return d.deleteSingly(ctx, left)
 	case d.c.Err() != nil, errors.Is(err, ErrFenced), Transient(err):
-		return wrapError("rm", t.victims[0].path, err)
+		return wrapError("rm", t.targets[0].path, err)
 	}
-	return d.deleteSingly(ctx, t.victims) // a single znode can fail the whole transaction
+	return d.deleteSingly(ctx, t.targets) // a single znode can fail the whole transaction
 }
 
-func (d *deletion) countRemoved(n int) {
+func (d *bulkDeleter) countRemoved(n int) {
 	d.lostConnections = 0
 	d.removed += n
 	if d.opts.Progress != nil {
@@ -197,21 +197,21 @@ func (d *deletion) countRemoved(n int) {
 	}
 }
 
-// lookAgain returns the znodes that still exist after the connection was lost during their deletion.
-func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
+// stillExisting returns the znodes that still exist after the connection was lost during their deletion.
+func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, error) {
 	d.lostConnections++
-	if d.lostConnections > removeTries {
-		return nil, wrapError("rm", victims[0].path, ErrOutcomeUnknown)
+	if d.lostConnections > maxRemoveAttempts {
+		return nil, wrapError("rm", targets[0].path, ErrOutcomeUnknown)
 	}
 	d.maxRequestBytes = max(d.maxRequestBytes/2, 1<<10) // the request may have exceeded the servers' jute.maxbuffer
-	paths := make([]string, len(victims))
-	for i, v := range victims {
+	paths := make([]string, len(targets))
+	for i, v := range targets {
 		paths[i] = v.path
 	}
-	err := d.c.Sync(d.request, "/") // the deletion may still be applied
+	err := d.c.Sync(d.requestCtx, "/") // the deletion may still be applied
 	var found []Found
 	if err == nil {
-		found, err = d.c.ReadAll(d.request, paths, Want{Stat: true})
+		found, err = d.c.ReadAll(d.requestCtx, paths, Want{Stat: true})
 	}
 	if err != nil {
 		return nil, wrapError("rm", paths[0], ErrOutcomeUnknown)
@@ -219,7 +219,7 @@ func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
 	var left []deleteTarget
 	gone := 0
 	for i, f := range found {
-		switch v := victims[i]; {
+		switch v := targets[i]; {
 		case errors.Is(f.Err, ErrNoNode):
 			gone++
 		case v.czxid != 0 && f.Err == nil && f.Stat.Czxid != v.czxid:
@@ -235,49 +235,49 @@ func (d *deletion) lookAgain(victims []deleteTarget) ([]deleteTarget, error) {
 }
 
 // deleteSingly deletes znodes with one pipelined request each.
-func (d *deletion) deleteSingly(ctx context.Context, victims []deleteTarget) error {
+func (d *bulkDeleter) deleteSingly(ctx context.Context, targets []deleteTarget) error {
 	var tries retryBudget
-	for len(victims) > 0 {
+	for len(targets) > 0 {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		left, err := d.tryEach(victims)
-		if len(left) < len(victims) {
+		left, err := d.tryEach(targets)
+		if len(left) < len(targets) {
 			tries = retryBudget{}
 		}
 		if errors.Is(err, ErrOutcomeUnknown) {
-			left, err = d.lookAgain(left)
+			left, err = d.stillExisting(left)
 		}
 		if err := tries.wait(ctx, d.c, err); err != nil {
-			return wrapError("rm", victims[0].path, err)
+			return wrapError("rm", targets[0].path, err)
 		}
-		victims = left
+		targets = left
 	}
 	return nil
 }
 
 // tryEach sends one delete request per znode. It returns the znodes to retry, and the reason.
-func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason error) {
-	s, err := d.c.awaitTransport(d.request)
+func (d *bulkDeleter) tryEach(targets []deleteTarget) (left []deleteTarget, reason error) {
+	s, err := d.c.awaitTransport(d.requestCtx)
 	if err != nil {
-		return victims, err
+		return targets, err
 	}
-	requests := make([]request, len(victims))
-	for i, v := range victims {
+	requests := make([]request, len(targets))
+	for i, v := range targets {
 		body := &wire.DeleteRequest{Path: addChroot(d.c.cfg.Chroot, v.path), Version: v.version}
 		requests[i] = request{op: wire.OpDelete, path: v.path, body: body}
 	}
 	var failed error
-	calls := s.send(d.request, requests...)
-	for i, v := range victims {
-		_, err := calls[i].receive(d.request)
+	calls := s.send(d.requestCtx, requests...)
+	for i, v := range targets {
+		_, err := calls[i].receive(d.requestCtx)
 		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // a recursive delete already includes placeholders
-			err = d.c.deleteWithKeeper(d.request, v.path, v.version)
+			err = d.c.deleteWithPlaceholder(d.requestCtx, v.path, v.version)
 		}
 		switch {
 		case errors.Is(err, ErrOutcomeUnknown):
 			left, reason = append(left, v), err
-		case mayRepeat(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
+		case isRetryable(err), len(left) > 0 && errors.Is(err, ErrNotEmpty): // a child may still be waiting for its retry
 			left, reason = append(left, v), cmp.Or(reason, err)
 		default:
 			failed = cmp.Or(failed, d.recordOutcome(v, err))
@@ -288,7 +288,7 @@ func (d *deletion) tryEach(victims []deleteTarget) (left []deleteTarget, reason 
 
 // recordOutcome records the outcome of one deletion. It returns an error only if the failure is not specific
 // to this znode.
-func (d *deletion) recordOutcome(v deleteTarget, err error) error {
+func (d *bulkDeleter) recordOutcome(v deleteTarget, err error) error {
 	switch {
 	case err == nil:
 		d.countRemoved(1)
@@ -304,6 +304,6 @@ func (d *deletion) recordOutcome(v deleteTarget, err error) error {
 	return nil
 }
 
-func (d *deletion) recordFailure(v deleteTarget, err error) {
+func (d *bulkDeleter) recordFailure(v deleteTarget, err error) {
 	d.undeleted = append(d.undeleted, &Error{"rm", v.path, err})
 }

@@ -30,7 +30,7 @@ func (f Failures) Unwrap() []error {
 // It returns any other error unchanged.
 func (f *Failures) Add(err error) error {
 	refusal, ok := errors.AsType[*Error](err)
-	if !ok || !aboutZnode(refusal.Err) {
+	if !ok || !isZnodeError(refusal.Err) {
 		return err
 	}
 	*f = append(*f, refusal)

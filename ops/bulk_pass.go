@@ -12,26 +12,26 @@ import (
 
 // Batch limits for a readPass. A batch is either one multiRead or several requests in one socket write.
 const (
-	batchesInFlight = 4
-	batchReplyBytes = replyBudget / 2 // worst case; the server builds one batch while the client reads another
-	likelyBytes     = 1 << 20         // expected reply bytes per batch; a server needs several times as much memory
-	maxInFrame      = 250             // znodes in a multiRead
-	maxInWrite      = 100             // separate requests; with 500 pending, a follower in a three-server ensemble stops reading from all clients
+	batchesInFlight   = 4
+	batchReplyBytes   = replyBudget / 2 // worst case; the server builds one batch while the client reads another
+	targetBatchBytes  = 1 << 20         // expected reply bytes per batch; a server needs several times as much memory
+	maxPerMultiRead   = 250             // znodes in a multiRead
+	maxPipelinedReads = 100             // separate requests; with 500 pending, a follower in a three-server ensemble stops reading from all clients
 )
 
 // Child lists and ACLs have no useful maximum size. A readPass starts with a pessimistic size estimate and
 // lowers it as results arrive.
 const (
-	firstGuess = 1 << 20
-	leastGuess = replyBudget / (batchesInFlight * maxInFrame)
-	doubtBytes = replyBudget / 4 // added to the sample; allows at most four pending results per result received
-	nameBytes  = 1 << 10         // assumed per child when the Stat gives the child count
-	statBytes  = 100             // a Stat with its headers
+	initialSizeEstimate = 1 << 20
+	minSizeEstimate     = replyBudget / (batchesInFlight * maxPerMultiRead)
+	samplePaddingBytes  = replyBudget / 4 // added to the sample; allows at most four pending results per result received
+	nameBytes           = 1 << 10         // assumed per child when the Stat gives the child count
+	statBytes           = 100             // a Stat with its headers
 )
 
 // readPass sends the same read operations for many znodes, within the session's reply budget.
 type readPass struct {
-	reader
+	bulkReader
 	reads     []wire.Op
 	byteLimit int // stop reading after this many bytes; 0 means no limit
 
@@ -49,7 +49,7 @@ type readPass struct {
 // run reads the znodes.
 func (p *readPass) run(ctx context.Context) error {
 	single := func(op wire.Op) bool { return op != wire.OpGetData && op != wire.OpGetChildren }
-	if p.isOneOfMany() && !p.watch && !slices.ContainsFunc(p.reads, single) {
+	if p.isPartOfBulkRead() && !p.watch && !slices.ContainsFunc(p.reads, single) {
 		err := p.c.require(ctx, wire.OpMultiRead)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			return wrapError("read", p.unread[0].Path, err)
@@ -82,9 +82,9 @@ func (p *readPass) run(ctx context.Context) error {
 
 // prepare sets the first estimates, and the order of the reads.
 func (p *readPass) prepare(random func() uint64) {
-	p.reservedBytes = firstGuess
-	p.typicalBytes = likelyBytes / 2
-	if p.shuffled = len(p.unread) > replyBudget/firstGuess && !p.knowsSize(p.unread[0]); p.shuffled {
+	p.reservedBytes = initialSizeEstimate
+	p.typicalBytes = targetBatchBytes / 2
+	if p.shuffled = len(p.unread) > replyBudget/initialSizeEstimate && !p.knowsSize(p.unread[0]); p.shuffled {
 		p.unread = sampleOrder(p.unread, random)
 	}
 }
@@ -92,7 +92,7 @@ func (p *readPass) prepare(random func() uint64) {
 // isPartOfBulkRead reports whether the session is reading many znodes, in this pass or in successive ones. If
 // so, multiRead is preferable: a server caches its last 400 getData replies on the heap, but no multiRead
 // replies.
-func (p *readPass) isOneOfMany() bool {
+func (p *readPass) isPartOfBulkRead() bool {
 	if len(p.unread) != 1 {
 		return len(p.unread) > 1
 	}
@@ -120,15 +120,15 @@ func (p *readPass) nextBatch() []*Visit {
 // batchSize returns how many of the znodes fit in one batch (at least one) and their expected reply size. The
 // caller must hold p.mu.
 func (p *readPass) batchSize(some []*Visit) (n, size int) {
-	most := maxInWrite / len(p.reads)
+	maxCount := maxPipelinedReads / len(p.reads)
 	if p.multi {
-		most = maxInFrame
+		maxCount = maxPerMultiRead
 	}
 	value, limit := p.c.budget.valueBytes(), batchReplyBytes
 	if estimate := p.values.reserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
 		value, limit = estimate, replyBudget/batchesInFlight // a wrong estimate is spread over several replies
 	}
-	caution := p.c.budget.batchDivisor()
+	divisor := p.c.budget.batchDivisor()
 	room := p.c.batchBytes() // bytes left in the request
 	likely := 0
 	for _, v := range some {
@@ -140,7 +140,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 		} else {
 			likely += p.typicalBytes
 		}
-		if n > 0 && (likely > likelyBytes || n >= most/caution || next > limit/caution-size || room < 0) {
+		if n > 0 && (likely > targetBatchBytes || n >= maxCount/divisor || next > limit/divisor-size || room < 0) {
 			break
 		}
 		n++
@@ -177,11 +177,11 @@ func listBytes(s Stat) int { return min(int(max(s.NumChildren, 0)), replyBudget/
 // readBatch reads a batch of znodes, and retries unanswered reads in smaller batches.
 func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	var tries retryBudget
-	most := len(batch)
+	maxCount := len(batch)
 	failed := false
 	for len(batch) > 0 {
 		p.mu.Lock()
-		n, size := p.batchSize(batch[:min(most, len(batch))])
+		n, size := p.batchSize(batch[:min(maxCount, len(batch))])
 		multi := p.multi && (n > 1 || !failed) // servers cache single-read replies, which doubles the memory for large values
 		p.mu.Unlock()
 		first := batch[0].Path
@@ -200,13 +200,13 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 			p.mu.Lock()
 			p.multi = false
 			p.mu.Unlock()
-		case n > 1 && (errors.Is(err, errCut) || errors.Is(err, ErrTooLarge)):
-			most = max(1, n/cutDivisor)
+		case n > 1 && (errors.Is(err, errDisconnected) || errors.Is(err, ErrTooLarge)):
+			maxCount = max(1, n/batchShrinkFactor)
 		default:
 			if err := tries.wait(ctx, p.c, err); err != nil {
 				return wrapError("read", first, err)
 			}
-			most = max(1, n/2)
+			maxCount = max(1, n/2)
 		}
 	}
 	return nil
@@ -214,7 +214,7 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 
 // exchange makes one attempt to read a batch. It returns the znodes that got no reply, and the reason.
 func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi bool) (left []*Visit, err error) {
-	caution := p.c.budget.batchDivisor()
+	divisor := p.c.budget.batchDivisor()
 	release, err := p.c.budget.reserve(ctx, size)
 	if err != nil {
 		return batch, err
@@ -226,16 +226,16 @@ func (p *readPass) exchange(ctx context.Context, batch []*Visit, size int, multi
 			return batch, err
 		}
 	}
-	if p.c.budget.batchDivisor() > caution {
+	if p.c.budget.batchDivisor() > divisor {
 		return batch, nil // a connection was lost meanwhile, so the batch is too large now
 	}
 	if multi {
-		left, err = p.askTogether(ctx, s, batch)
+		left, err = p.readMulti(ctx, s, batch)
 	} else {
-		left, err = p.askSingly(ctx, s, batch)
+		left, err = p.readPipelined(ctx, s, batch)
 	}
-	if len(batch) > 1 && errors.Is(err, errCut) && !s.refusedOp.Load() {
-		p.c.budget.noteCut(s)
+	if len(batch) > 1 && errors.Is(err, errDisconnected) && !s.hitUnsupportedOp.Load() {
+		p.c.budget.recordDisconnect(s)
 	}
 	if len(left) < len(batch) {
 		p.updateEstimates(batch, len(batch)-len(left))
@@ -266,5 +266,5 @@ func (p *readPass) updateEstimates(batch []*Visit, answered int) {
 	p.values.count += answered
 	p.values.bytes += values
 	p.typicalBytes = max(p.received/p.sampled, (lists+values)/answered)
-	p.reservedBytes = max((doubtBytes+2*p.sampledBytes)/p.sampled, lists/answered, leastGuess)
+	p.reservedBytes = max((samplePaddingBytes+2*p.sampledBytes)/p.sampled, lists/answered, minSizeEstimate)
 }

@@ -45,19 +45,19 @@ type unanswered struct {
 func (u *unanswered) add(v *Visit, err error) {
 	switch {
 	case err == nil:
-	case aboutZnode(err):
+	case isZnodeError(err):
 		v.Found = Found{Err: err}
 		v.ACL = nil
 	default:
 		u.znodes = append(u.znodes, v)
-		if u.err == nil || mayRepeat(u.err) {
+		if u.err == nil || isRetryable(u.err) {
 			u.err = err
 		}
 	}
 }
 
-// askTogether reads znodes with one multiRead.
-func (p *readPass) askTogether(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+// readMulti reads znodes with one multiRead.
+func (p *readPass) readMulti(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
 	body, err := s.roundTrip(ctx, request{op: wire.OpMultiRead, path: batch[0].Path, body: &multiRead{p.c.cfg.Chroot, batch, p.reads}})
 	if err != nil {
 		return batch, err
@@ -85,7 +85,7 @@ func (p *readPass) askTogether(ctx context.Context, s *zkTransport, batch []*Vis
 }
 
 // readPipelined sends a separate request for each read, all in one socket write.
-func (p *readPass) askSingly(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
+func (p *readPass) readPipelined(ctx context.Context, s *zkTransport, batch []*Visit) ([]*Visit, error) {
 	requests := make([]request, 0, len(batch)*len(p.reads))
 	for _, v := range batch {
 		for _, op := range p.reads {

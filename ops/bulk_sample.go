@@ -24,7 +24,7 @@ func (s valueSample) reserve(largest int) int {
 		return largest
 	}
 	estimate := (unseenValues*int64(largest) + sampleFactor*int64(s.bytes)) / int64(s.count)
-	return int(min(max(estimate, leastGuess), int64(largest)))
+	return int(min(max(estimate, minSizeEstimate), int64(largest)))
 }
 
 // sampleOrder shuffles znodes for stratified sampling. Every prefix of the result is spread evenly over the

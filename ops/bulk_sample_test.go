@@ -40,7 +40,7 @@ func TestSampleOrderSpreadsEveryBeginning(t *testing.T) {
 // the most bytes that were pending, and the number of batches.
 func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, batches int) {
 	c := &Conn{cfg: Config{MaxBuffer: MaxRequest}, budget: newReadBudget(MaxRequest)}
-	p := readPass{reader: reader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, multi: true}
+	p := readPass{bulkReader: bulkReader{c: c}, reads: []wire.Op{wire.OpGetData}, unread: all, multi: true}
 	p.prepare(random)
 	type sent struct {
 		batch           []*Visit
@@ -72,7 +72,7 @@ func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	large := make([]byte, MaxRequest)
-	all, values := make([]*Visit, maxAhead), make([][]byte, maxAhead)
+	all, values := make([]*Visit, readAheadZnodes), make([][]byte, readAheadZnodes)
 	for i := range all {
 		all[i], values[i] = &Visit{Depth: i}, large[:100]
 	}
@@ -80,10 +80,10 @@ func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
 		t.Errorf("%d small values take %d requests", len(all), batches)
 	}
 	for name, isLarge := range map[string]func(i, n int) bool{
-		"regular":   func(i, n int) bool { return i%(maxAhead/n) == 0 },
+		"regular":   func(i, n int) bool { return i%(readAheadZnodes/n) == 0 },
 		"clustered": func(i, n int) bool { return i >= 1500 && i < 1500+n },
-		"late":      func(i, n int) bool { return i >= maxAhead-n },
-		"scattered": func(_, n int) bool { return random.IntN(maxAhead) < n },
+		"late":      func(i, n int) bool { return i >= readAheadZnodes-n },
+		"scattered": func(_, n int) bool { return random.IntN(readAheadZnodes) < n },
 	} {
 		for _, n := range []int{31, 62, 125, 250, 1000} {
 			for i := range values {

@@ -29,7 +29,7 @@ func (r *Recipe) BatchLength(ctx context.Context, groups [][]wire.MultiOp) int {
 	if len(groups) <= 1 {
 		return len(groups)
 	}
-	choice := r.newACLChoice(r.withScope(ctx))
+	choice := r.newACLResolver(r.withScope(ctx))
 	return r.batchLength(len(groups), func(i int) []wire.MultiOp {
 		group := r.withChroot(groups[i])
 		if choice != nil {

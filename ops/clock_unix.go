@@ -13,8 +13,8 @@ import (
 // MonotonicNow returns the time since a fixed moment that is the same for all processes of this machine. On Linux and
 // macOS it includes the time when the machine sleeps.
 func MonotonicNow() time.Duration {
-	if session.SimulatedAwake != nil {
-		return session.SimulatedAwake()
+	if session.SimulatedNow != nil {
+		return session.SimulatedNow()
 	}
 	var t unix.Timespec
 	if err := unix.ClockGettime(clock, &t); err != nil {

@@ -82,14 +82,14 @@ type Conn struct {
 	zxid           atomic.Int64 // highest zxid seen in any reply
 	eventsReadZxid atomic.Int64 // all events up to this zxid have been read
 	confirmed      confirmations
-	can            *abilities
+	features       *serverFeatures
 	kerberos       *kerberos.Client // nil without Kerberos
-	renewal        *renewal
+	reloader       *credentialReloader
 	budget         *readBudget
 	watches        watchTable
-	reconnects     reconnects
-	tracing        sync.Mutex // serializes trace lines
-	harmful        harmfulWrites
+	reconnects     reconnectLimiter
+	traceMu        sync.Mutex // serializes trace lines
+	poison         poisonWrites
 	connections    atomic.Int32
 	lastXid        atomic.Int32
 	closing        atomic.Bool // the session is being closed, so do not reconnect
@@ -100,7 +100,7 @@ type Conn struct {
 	calls       map[int32]*call
 	next        int // index of the next server to try
 	session     wire.ConnectResponse
-	disposal    disposal
+	oneShot     oneShotState
 	credentials credentials // used by the most recent connection
 	server      string
 	handshake   time.Duration    // fastest handshake so far
@@ -138,8 +138,8 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c := &Conn{
 		cfg: cfg, changed: make(chan struct{}), lost: make(chan struct{}), calls: make(map[int32]*call),
 		next: rand.IntN(len(cfg.Servers)), serverErrs: make(map[string]error),
-		can: newAbilities(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
-		renewal: renewalOf(cfg.TLS, cfg.Auth),
+		features: newServerFeatures(), budget: newReadBudget(cfg.MaxBuffer), kerberos: cfg.Kerberos.client(cfg.OnMessage),
+		reloader: reloaderFor(cfg.TLS, cfg.Auth),
 	}
 	if !await.Pause(ctx, c.reconnects.firstDelay(cfg.Servers)) {
 		return nil, wrapError("connect", strings.Join(cfg.Servers, ","), ctx.Err())
@@ -147,13 +147,13 @@ func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	c.zxid.Store(cfg.Seen)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	lib, _, err := zk.Connect([]string{"ensemble"}, cfg.SessionTimeout,
-		zk.WithDialer(c.newTransport), zk.WithHostProvider(oneHost{c.ctx}), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
+		zk.WithDialer(c.newTransport), zk.WithHostProvider(singleHostProvider{c.ctx}), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	if err != nil {
 		c.cancel()
 		return nil, &Error{"connect", strings.Join(cfg.Servers, ","), err}
 	}
 	c.lib = lib
-	if _, err := c.awaitFor(ctx, max(cfg.ConnectTimeout, cfg.StartTimeout)); err != nil {
+	if _, err := c.awaitTransportWithin(ctx, max(cfg.ConnectTimeout, cfg.StartTimeout)); err != nil {
 		_ = c.Close() // there is no session yet
 		return nil, c.connectError(err)
 	}
@@ -242,10 +242,10 @@ func (c *Conn) markEnded(err error) {
 	c.mu.Unlock()
 	c.cancel()
 	if s != nil {
-		s.shut()
+		s.closeSocket()
 	}
 	for _, k := range calls {
-		k.done <- outcome{err: errCut}
+		k.done <- outcome{err: errDisconnected}
 	}
 	c.watches.end(err)
 	for _, f := range atEnd {
@@ -353,10 +353,10 @@ func (c *Conn) handshakeTime() time.Duration {
 
 // awaitTransport returns the connection to a server. It waits for one up to ConnectTimeout.
 func (c *Conn) awaitTransport(ctx context.Context) (*zkTransport, error) {
-	return c.awaitFor(ctx, c.cfg.ConnectTimeout)
+	return c.awaitTransportWithin(ctx, c.cfg.ConnectTimeout)
 }
 
-func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport, error) {
+func (c *Conn) awaitTransportWithin(ctx context.Context, limit time.Duration) (*zkTransport, error) {
 	var timeout <-chan time.Time
 	for {
 		c.mu.Lock()
@@ -391,12 +391,12 @@ func (c *Conn) awaitFor(ctx context.Context, limit time.Duration) (*zkTransport,
 // singleHostProvider presents the ensemble to go-zookeeper as one server that is always reachable.
 // [zkTransport] chooses the real server. Once the session is over, Next reports that all servers have been
 // tried, because only then does the library check whether it was closed.
-type oneHost struct{ ctx context.Context }
+type singleHostProvider struct{ ctx context.Context }
 
-func (oneHost) Init([]string) error    { return nil }
-func (oneHost) Len() int               { return 1 }
-func (h oneHost) Next() (string, bool) { return "ensemble", h.ctx.Err() != nil }
-func (oneHost) Connected()             {}
+func (singleHostProvider) Init([]string) error    { return nil }
+func (singleHostProvider) Len() int               { return 1 }
+func (h singleHostProvider) Next() (string, bool) { return "ensemble", h.ctx.Err() != nil }
+func (singleHostProvider) Connected()             {}
 
 type discardLogger struct{}
 

@@ -21,8 +21,8 @@ import (
 // closeTimeout limits the wait for a server to close a session that is not needed.
 const closeTimeout = 3 * time.Second
 
-// attempt is one attempt to open the session at one address.
-type attempt struct {
+// connectAttempt is one attempt to open the session at one address.
+type connectAttempt struct {
 	server, addr string        // the configured host:port, and the resolved IP:port
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
@@ -44,15 +44,15 @@ type attempt struct {
 }
 
 // requestSession connects to an address and sends the connect request.
-func (f *serverSearch) requestSession(a *attempt) error {
+func (f *serverSearch) requestSession(a *connectAttempt) error {
 	// Time out before Dial does, so that an unresponsive KDC is not reported as an unresponsive server.
 	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
 		return err
 	}
 	c := f.s.c
-	a.credentials = c.renewal.read(c.cfg.OnMessage)
-	refusal := a.credentials.blame(f.connectOnce(a))
-	old, found := c.renewal.fallback(a.credentials, refusal)
+	a.credentials = c.reloader.read(c.cfg.OnMessage)
+	refusal := a.credentials.annotateError(f.connectOnce(a))
+	old, found := c.reloader.fallback(a.credentials, refusal)
 	if !found {
 		return refusal
 	}
@@ -67,7 +67,7 @@ func (f *serverSearch) requestSession(a *attempt) error {
 	return nil
 }
 
-func (a *attempt) isConnected() bool {
+func (a *connectAttempt) isConnected() bool {
 	select {
 	case <-a.connected:
 		return true
@@ -77,13 +77,13 @@ func (a *attempt) isConnected() bool {
 }
 
 // connectOnce opens one connection, with the attempt's credentials.
-func (f *serverSearch) connectOnce(a *attempt) error {
+func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	ctx, cancel := context.WithTimeout(f.ctx, f.stepTimeout())
 	defer cancel()
-	conn, err := open(ctx, a.addr)
+	conn, err := dialTCP(ctx, a.addr)
 	switch {
 	case isClosed(err): // the server closed it at once
-		return f.whyClosed(a)
+		return f.diagnoseClose(a)
 	case err != nil:
 		return err
 	}
@@ -104,7 +104,7 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })
-	a.requestSentAt, a.opened = MonotonicNow(), !f.existing
+	a.requestSentAt, a.opened = MonotonicNow(), !f.resuming
 	err = f.s.exchangeConnect(a)
 	if !stop() {
 		return f.ctx.Err()
@@ -113,17 +113,17 @@ func (f *serverSearch) connectOnce(a *attempt) error {
 		return nil
 	}
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
-		return errMute
+		return errUnresponsive
 	}
-	a.opened = !f.existing && a.frame != nil // the server refused the identity after it had created the session
+	a.opened = !f.resuming && a.frame != nil // the server refused the identity after it had created the session
 	if isClosed(err) {
-		return f.whyClosed(a)
+		return f.diagnoseClose(a)
 	}
 	return cmp.Or(a.credentials.tls.tlsError(f.ctx, a.addr, err), err)
 }
 
 // dialTCP connects to addr. Its errors omit the address.
-func open(ctx context.Context, addr string) (net.Conn, error) {
+func dialTCP(ctx context.Context, addr string) (net.Conn, error) {
 	if session.SimulatedDial != nil {
 		return session.SimulatedDial(ctx, addr)
 	}
@@ -139,14 +139,14 @@ func open(ctx context.Context, addr string) (net.Conn, error) {
 		err = op.Err
 	}
 	if sys, ok := errors.AsType[syscall.Errno](err); ok {
-		err = tcp.Worded(sys)
+		err = tcp.NormalizeErrno(sys)
 	}
 	return nil, err
 }
 
 // abandon closes the connection of an unneeded attempt, and any session that the attempt may have created. It
 // sends closeSession without waiting for the connect response; the server handles it once the session exists.
-func (a *attempt) abandon() {
+func (a *connectAttempt) abandon() {
 	if a.conn == nil {
 		return
 	}
@@ -163,7 +163,7 @@ func (a *attempt) abandon() {
 // exchangeConnect sends the connect request and reads the response. The request carries the highest zxid that
 // the session has seen, so that a lagging server rejects it. go-zookeeper's own value is too low, because
 // most replies bypass the library.
-func (s *zkTransport) exchangeConnect(a *attempt) error {
+func (s *zkTransport) exchangeConnect(a *connectAttempt) error {
 	var req wire.ConnectRequest
 	if err := decode(s.connectRequest[min(4, len(s.connectRequest)):], &req); err != nil {
 		return err
@@ -180,12 +180,12 @@ func (s *zkTransport) exchangeConnect(a *attempt) error {
 const keeperNotReady = 42
 
 // handshake sends a connect request, checks the answer, and authenticates the SASL identities.
-func (a *attempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
+func (a *connectAttempt) handshake(req *wire.ConnectRequest, ids []Auth) error {
 	req.HasReadOnly = true // without that byte, Apache ZooKeeper logs a warning about an old client
 	if _, err := a.conn.Write(wire.Frame(req)); err != nil {
 		return err
 	}
-	frame, err := wire.ReadFrame(a.br, maxHello, nil)
+	frame, err := wire.ReadFrame(a.br, maxConnectResponse, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok {
 		if long.Length>>16 == tlsAlert {
 			return ErrNeedsTLS

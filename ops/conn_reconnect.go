@@ -13,7 +13,7 @@ const reconnectBurst = 5
 
 // reconnectLimiter rate-limits reconnects. It prevents a busy loop when servers accept the session and then
 // drop the connection.
-type reconnects struct {
+type reconnectLimiter struct {
 	mu      sync.Mutex
 	servers string
 	due     time.Time // when the next connection would be allowed without the burst allowance
@@ -22,10 +22,10 @@ type reconnects struct {
 
 // lastFailed holds the limiter state of the last session in this process that had a failure. The next session
 // with the same servers inherits it, so that replacing a lost session does not reset the burst allowance.
-var lastFailed reconnects
+var lastFailed reconnectLimiter
 
 // firstDelay returns the time to wait before the first connection.
-func (r *reconnects) firstDelay(servers []string) time.Duration {
+func (r *reconnectLimiter) firstDelay(servers []string) time.Duration {
 	r.servers = strings.Join(servers, ",")
 	lastFailed.mu.Lock()
 	defer lastFailed.mu.Unlock()
@@ -37,22 +37,22 @@ func (r *reconnects) firstDelay(servers []string) time.Duration {
 
 // nextDelay returns the delay before a reconnect, which is about await.MaxBackoff once the burst is used up.
 // The delay is capped at a quarter of the session timeout, so that the session does not expire meanwhile.
-func (r *reconnects) nextDelay(timeout time.Duration) time.Duration {
+func (r *reconnectLimiter) nextDelay(timeout time.Duration) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.failed = true
 	return min(r.reserveDelay(), timeout/4)
 }
 
-func (r *reconnects) reserveDelay() time.Duration {
+func (r *reconnectLimiter) reserveDelay() time.Duration {
 	now := time.Now()
-	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*await.LastPause) + await.Jitter(await.LastPause)
+	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*await.MaxBackoff) + await.Jitter(await.MaxBackoff)
 	r.due = now.Add(debt)
-	return debt - reconnectBurst*await.LastPause
+	return debt - reconnectBurst*await.MaxBackoff
 }
 
 // end records the end of the session.
-func (r *reconnects) end(lost bool) {
+func (r *reconnectLimiter) end(lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if lost {

@@ -17,15 +17,15 @@ import (
 const (
 	// tcpHeadStart is how long an address gets to accept a connection before the next one is tried in
 	// parallel.
-	tcpLead = 300 * time.Millisecond
-	// minSessionLead is the minimum time for a server to open a session before the next one is asked in
+	tcpHeadStart = 300 * time.Millisecond
+	// minSessionHeadStart is the minimum time for a server to open a session before the next one is asked in
 	// parallel.
-	minSessionLead = 500 * time.Millisecond
+	minSessionHeadStart = 500 * time.Millisecond
 	// initialSilenceTimeout is how long a server may stay silent after accepting a connection. After that,
 	// the search moves on to the next address and may also open a second connection to this one, because
 	// Apache ZooKeeper forgets connections that arrive while it loads its database. The timeout doubles with
 	// each connection, since the server may just be slow.
-	firstSilence = 3 * time.Second
+	initialSilenceTimeout = 3 * time.Second
 	// outageDelay is the time without a server after which Config.NoServer is called. Most elections are shorter.
 	outageDelay = 2 * time.Second
 	// diagnosisInterval is the minimum time between attempts to find out why a server closes connections.
@@ -41,12 +41,12 @@ const (
 type serverSearch struct {
 	s                *zkTransport
 	ctx              context.Context
-	existing         bool
+	resuming         bool
 	headStart        time.Duration // time for a server to open a session before the next one is asked
-	answers          chan *attempt
-	pending          map[string]*attempt // latest unfinished attempt for each address
-	failures         map[string]failures // by address
-	tcpLead          time.Duration
+	answers          chan *connectAttempt
+	pending          map[string]*connectAttempt // latest unfinished attempt for each address
+	failures         map[string]addressFailures // by address
+	tcpHeadStart     time.Duration
 	lookUpLimit      time.Duration
 	requests         atomic.Int32 // connect requests so far
 	reportedStarting bool
@@ -56,11 +56,11 @@ type serverSearch struct {
 
 // stepTimeout returns the time limit for each step of an attempt.
 func (f *serverSearch) stepTimeout() time.Duration {
-	return max(f.s.c.cfg.ConnectTimeout, minSessionLead)
+	return max(f.s.c.cfg.ConnectTimeout, minSessionHeadStart)
 }
 
-// failures summarizes the failed attempts at one address.
-type failures struct {
+// addressFailures summarizes the failed attempts at one address.
+type addressFailures struct {
 	last        error
 	final       bool // retrying cannot help
 	refused     int  // consecutive refused connections
@@ -80,13 +80,13 @@ func (s *zkTransport) connect() error {
 	}
 	f := s.newSearch()
 	won := f.run()
-	if won != nil && f.existing && won.resp.SessionID == c.SessionID() && won.number < f.requests.Load() {
+	if won != nil && f.resuming && won.resp.SessionID == c.SessionID() && won.number < f.requests.Load() {
 		_ = won.conn.Close()
 		c.mu.Lock()
 		c.next = slices.Index(c.cfg.Servers, won.server)
 		c.mu.Unlock()
 		f = s.newSearch()
-		f.headStart, f.tcpLead = f.stepTimeout(), f.stepTimeout() // this time, no other server is asked meanwhile
+		f.headStart, f.tcpHeadStart = f.stepTimeout(), f.stepTimeout() // this time, no other server is asked meanwhile
 		won = f.run()
 	}
 	if won == nil {
@@ -103,13 +103,13 @@ func (s *zkTransport) connect() error {
 
 func (s *zkTransport) newSearch() *serverSearch {
 	cfg := &s.c.cfg
-	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionLead)
+	share := max(cfg.ConnectTimeout/time.Duration(2*len(cfg.Servers)), minSessionHeadStart)
 	f := &serverSearch{
-		s: s, existing: s.c.SessionID() != 0, headStart: min(share, firstSilence), tcpLead: tcpLead, lookUpLimit: share,
+		s: s, resuming: s.c.SessionID() != 0, headStart: min(share, initialSilenceTimeout), tcpHeadStart: tcpHeadStart, lookUpLimit: share,
 		startedAt: time.Now(),
-		answers:   make(chan *attempt), pending: make(map[string]*attempt), failures: make(map[string]failures),
+		answers:   make(chan *connectAttempt), pending: make(map[string]*connectAttempt), failures: make(map[string]addressFailures),
 	}
-	if f.existing {
+	if f.resuming {
 		f.shortenTimeouts()
 	}
 	return f
@@ -119,12 +119,12 @@ func (s *zkTransport) newSearch() *serverSearch {
 // must reconnect before it expires.
 func (f *serverSearch) shortenTimeouts() {
 	usual := min(f.s.c.handshakeTime()*3/2, f.stepTimeout()/2)
-	f.headStart = max(minSessionLead, usual)
-	f.tcpLead = max(tcpLead, usual)
+	f.headStart = max(minSessionHeadStart, usual)
+	f.tcpHeadStart = max(tcpHeadStart, usual)
 }
 
 // run tries all servers repeatedly until one opens the session. It returns nil if the Conn has ended.
-func (f *serverSearch) run() *attempt {
+func (f *serverSearch) run() *connectAttempt {
 	c := f.s.c
 	ctx, stop := context.WithCancel(c.ctx)
 	defer stop() // cancels the other attempts
@@ -133,9 +133,9 @@ func (f *serverSearch) run() *attempt {
 	for reported := false; ctx.Err() == nil; {
 		won, outlook := f.tryEachAddress()
 		switch outlook {
-		case permanent:
+		case outlookPermanent:
 			c.giveUp()
-		case starting:
+		case outlookStarting:
 			f.reportStarting()
 		}
 		if won == nil {
@@ -147,13 +147,13 @@ func (f *serverSearch) run() *attempt {
 			}
 			return won
 		}
-		if c.cfg.NoServer != nil && (f.existing || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
+		if c.cfg.NoServer != nil && (f.resuming || c.cfg.Starting != nil) && time.Since(f.startedAt) >= outageDelay && ctx.Err() == nil {
 			reported = true
 			c.cfg.NoServer(c.connectError(ErrNoServer))
 		}
-		f.readOnly = c.cfg.ReadOnly && !f.existing
+		f.readOnly = c.cfg.ReadOnly && !f.resuming
 		f.lookUpLimit = min(2*f.lookUpLimit, f.stepTimeout())
-		if f.existing {
+		if f.resuming {
 			f.shortenTimeouts()
 		}
 	}
@@ -173,26 +173,26 @@ func (c *Conn) giveUp() {
 
 // reportStarting calls Config.Starting once.
 func (f *serverSearch) reportStarting() {
-	if c := f.s.c; c.cfg.Starting != nil && !f.existing && !f.reportedStarting {
+	if c := f.s.c; c.cfg.Starting != nil && !f.resuming && !f.reportedStarting {
 		f.reportedStarting = true
 		c.cfg.Starting(c.connectError(ErrNoServer))
 	}
 }
 
 // retryOutlook indicates whether trying the servers again may succeed.
-type retryAdvice int
+type retryOutlook int
 
 const (
-	unclear  retryAdvice = iota
-	starting             // all refuse connections, or are unusable for another reason that may be temporary
-	permanent
+	outlookUnknown  retryOutlook = iota
+	outlookStarting              // all refuse connections, or are unusable for another reason that may be temporary
+	outlookPermanent
 )
 
 // tryEachAddress tries every address once. It returns the attempt that opened the session or, failing that,
 // whether a retry may succeed.
-func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
+func (f *serverSearch) tryEachAddress() (won *connectAttempt, all retryOutlook) {
 	c := f.s.c
-	all = permanent
+	all = outlookPermanent
 	for range c.cfg.Servers {
 		c.mu.Lock()
 		server := c.cfg.Servers[c.next%len(c.cfg.Servers)]
@@ -201,17 +201,17 @@ func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 		addrs, err := f.lookUp(server)
 		if err != nil {
 			c.recordServerErr(server, err)
-			all = min(all, f.adviceForUnresolved(server, err))
+			all = min(all, f.outlookForUnresolved(server, err))
 		}
 		for _, addr := range addrs {
-			if f.pending[addr] != nil && !f.replacesSilent(addr) {
-				all = unclear
+			if f.pending[addr] != nil && !f.shouldRedialSilent(addr) {
+				all = outlookUnknown
 				continue
 			}
-			if won := f.wait(f.startAttempt(server, addr), f.tcpLead); won != nil || f.ctx.Err() != nil {
-				return won, unclear
+			if won := f.wait(f.startAttempt(server, addr), f.tcpHeadStart); won != nil || f.ctx.Err() != nil {
+				return won, outlookUnknown
 			}
-			all = min(all, f.adviceForAddress(addr))
+			all = min(all, f.outlookForAddress(addr))
 		}
 	}
 	return nil, all
@@ -219,13 +219,13 @@ func (f *serverSearch) tryEachAddress() (won *attempt, all retryAdvice) {
 
 // shouldRedialSilent reports whether the pending attempt at addr has been silent long enough to justify
 // another connection. If so, it doubles the timeout for the next one.
-func (f *serverSearch) replacesSilent(addr string) bool {
+func (f *serverSearch) shouldRedialSilent(addr string) bool {
 	a, past := f.pending[addr], f.failures[addr]
-	patience := firstSilence << min(past.silent, 10)
-	if f.existing { // each connect request moves the session, undoing a slow server's progress
-		patience = max(patience, DefaultConnectTimeout, f.headStart)
+	silenceTimeout := initialSilenceTimeout << min(past.silent, 10)
+	if f.resuming { // each connect request moves the session, undoing a slow server's progress
+		silenceTimeout = max(silenceTimeout, DefaultConnectTimeout, f.headStart)
 	}
-	if !a.isConnected() || time.Since(a.startedAt) < patience {
+	if !a.isConnected() || time.Since(a.startedAt) < silenceTimeout {
 		return false
 	}
 	past.silent++
@@ -234,30 +234,30 @@ func (f *serverSearch) replacesSilent(addr string) bool {
 }
 
 // outlookForAddress classifies an address by its failed attempts.
-func (f *serverSearch) adviceForAddress(addr string) retryAdvice {
+func (f *serverSearch) outlookForAddress(addr string) retryOutlook {
 	switch past := f.failures[addr]; {
 	case past.final: // checked first: if the server is slow to reject, another attempt is always pending
-		return permanent
+		return outlookPermanent
 	case f.pending[addr] != nil:
-		return unclear
+		return outlookUnknown
 	case past.refused > 1 && f.s.c.cfg.StartTimeout == 0:
-		return permanent
+		return outlookPermanent
 	case past.refused == 1:
-		return unclear
+		return outlookUnknown
 	}
-	return f.adviceForTemporary()
+	return f.outlookForTemporary()
 }
 
 // outlookForUnresolved classifies a server whose name did not resolve. An unknown name is treated like a
 // refused connection, since the DNS record of a starting server may appear late.
-func (f *serverSearch) adviceForUnresolved(server string, err error) retryAdvice {
+func (f *serverSearch) outlookForUnresolved(server string, err error) retryOutlook {
 	past := f.failures[server]
 	past.refused++
 	if !isUnknownName(err) {
 		past.refused = 0
 	}
 	f.failures[server] = past
-	return f.adviceForAddress(server)
+	return f.outlookForAddress(server)
 }
 
 func isUnknownName(err error) bool {
@@ -265,12 +265,12 @@ func isUnknownName(err error) bool {
 	return ok && dns.IsNotFound
 }
 
-// adviceForTemporary returns the outlook for a temporary failure.
-func (f *serverSearch) adviceForTemporary() retryAdvice {
+// outlookForTemporary returns the outlook for a temporary failure.
+func (f *serverSearch) outlookForTemporary() retryOutlook {
 	if f.s.c.cfg.StartTimeout > 0 {
-		return starting
+		return outlookStarting
 	}
-	return unclear
+	return outlookUnknown
 }
 
 // lookUp resolves a server name. It shuffles the addresses to spread the load, but keeps the resolver's
@@ -309,9 +309,9 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 
 // startAttempt runs an attempt in a goroutine, which sends the result to f.answers. If the attempt fails or
 // the search finishes first, the goroutine abandons the attempt.
-func (f *serverSearch) startAttempt(server, addr string) *attempt {
+func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 	past := f.failures[addr]
-	a := &attempt{
+	a := &connectAttempt{
 		server: server, addr: addr, previousErr: past.last, connected: make(chan struct{}), startedAt: time.Now(),
 		mayDiagnose: time.Since(f.startedAt) >= outageDelay/2 && time.Since(past.diagnosedAt) >= diagnosisInterval,
 		readOnly:    f.readOnly && errors.Is(past.last, errReadOnlyServer),
@@ -333,7 +333,7 @@ func (f *serverSearch) startAttempt(server, addr string) *attempt {
 
 // wait returns the first attempt that opens the session. It returns nil once attempt a has failed or used up
 // its head start, so that the caller can try the next address.
-func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
+func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttempt {
 	t := time.NewTimer(lead)
 	defer t.Stop()
 	var connected chan struct{}
@@ -355,12 +355,12 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 			}
 		case <-connected:
 			connected = nil
-			if a.knownClose() == nil {
-				f.s.c.recordServerErr(a.server, errMute) // provisional, until the server responds
+			if a.previousCloseReason() == nil {
+				f.s.c.recordServerErr(a.server, errUnresponsive) // provisional, until the server responds
 			}
 			t.Reset(f.headStart)
 		case <-t.C:
-			if connected != nil && a.knownClose() == nil {
+			if connected != nil && a.previousCloseReason() == nil {
 				a.wasSilent = true
 				f.s.c.recordServerErr(a.server, errNoAnswer)
 			}
@@ -372,7 +372,7 @@ func (f *serverSearch) wait(a *attempt, lead time.Duration) *attempt {
 }
 
 // recordFailure records the reason why an attempt has failed.
-func (f *serverSearch) recordFailure(a *attempt) {
+func (f *serverSearch) recordFailure(a *connectAttempt) {
 	past := f.failures[a.addr]
 	if tcp.IsRefused(a.err) {
 		f.s.c.forgetServerErr(a.server, past.last)
@@ -380,7 +380,7 @@ func (f *serverSearch) recordFailure(a *attempt) {
 			f.s.c.forgetServerErr(a.server, errNoAnswer)
 		}
 	}
-	if a.mayDiagnose || (!f.existing && a.knownClose() == nil) {
+	if a.mayDiagnose || (!f.resuming && a.previousCloseReason() == nil) {
 		past.diagnosedAt = time.Now()
 	}
 	past.last, past.final = a.err, isFinal(a.err)
@@ -394,7 +394,7 @@ func (f *serverSearch) recordFailure(a *attempt) {
 
 // isFinal reports whether a connection error is permanent, so that retrying cannot help.
 func isFinal(err error) bool {
-	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSLimits, ErrNoAuth} {
+	for _, e := range []error{ErrNotZooKeeper, ErrNeedsTLS, ErrNoTLS, ErrCertificate, errTLSNegotiation, ErrNoAuth} {
 		if errors.Is(err, e) {
 			return true
 		}
@@ -410,7 +410,7 @@ func (c *Conn) recordServerErr(server string, err error) {
 	if isKerberos(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
 		return // the attempt waits for the KDC again
 	}
-	if isFinal(c.serverErrs[server]) && (errors.Is(err, errMute) || errors.Is(err, errNoAnswer)) {
+	if isFinal(c.serverErrs[server]) && (errors.Is(err, errUnresponsive) || errors.Is(err, errNoAnswer)) {
 		return // a provisional error must not hide a permanent one
 	}
 	if c.serverErrs[server] == nil || isKerberos(err) || !tcp.IsRefused(err) {

@@ -8,11 +8,11 @@ import (
 
 // OpenSocket connects to a server, with TLS if secure is not nil. It opens no session: the caller speaks the protocol.
 func OpenSocket(ctx context.Context, server string, secure *TLS) (net.Conn, error) {
-	conn, err := open(ctx, server)
+	conn, err := dialTCP(ctx, server)
 	if err != nil || secure == nil {
 		return conn, err
 	}
-	secure = renewalOf(secure, nil).read(nil).tls
+	secure = reloaderFor(secure, nil).read(nil).tls
 	encrypted, err := secure.encrypt(ctx, conn, server)
 	if err != nil {
 		_ = conn.Close()

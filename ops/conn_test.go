@@ -28,7 +28,7 @@ func TestConnectError(t *testing.T) {
 
 // The search continues while Dial reads the reasons.
 func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
-	for _, unfinished := range []error{errMute, errNoAnswer} {
+	for _, unfinished := range []error{errUnresponsive, errNoAnswer} {
 		c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
 		c.recordServerErr("a:1", ErrCertificate)
 		c.recordServerErr("a:1", unfinished)
@@ -41,8 +41,8 @@ func TestUnfinishedAttemptDoesNotHideAFinalReason(t *testing.T) {
 // A busy machine reports a refusal late, and Windows always does.
 func TestLateRefusalReplacesTheSilenceBeforeIt(t *testing.T) {
 	c := &Conn{cfg: Config{Servers: []string{"a:1"}}, serverErrs: make(map[string]error)}
-	f := &serverSearch{s: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]failures{}}
-	a := &attempt{server: "a:1", addr: "127.0.0.1:1", connected: make(chan struct{})}
+	f := &serverSearch{s: &zkTransport{c: c}, ctx: t.Context(), failures: map[string]addressFailures{}}
+	a := &connectAttempt{server: "a:1", addr: "127.0.0.1:1", connected: make(chan struct{})}
 	f.wait(a, 0)
 	if err := c.connectError(ErrNoServer); !errors.Is(err, errNoAnswer) {
 		t.Errorf("before the refusal: %v", err)

@@ -18,11 +18,11 @@ const (
 	// maxReply is the maximum length of a reply, in bytes. It is far above the default jute.maxbuffer, because
 	// a list of children may be longer, and has to be read to delete them.
 	maxReply = 64 << 20
-	// maxHello is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
-	maxHello = 1 << 10
+	// maxConnectResponse is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
+	maxConnectResponse = 1 << 10
 	// firstOwnXid is the start of the xid range for this package's requests. go-zookeeper counts from 1 and
 	// never reaches it.
-	ownXids = 1 << 30
+	firstOwnXid = 1 << 30
 )
 
 // zkTransport is the net.Conn given to go-zookeeper. It selects a server itself, so that skipping an unusable
@@ -32,22 +32,22 @@ type zkTransport struct {
 	number         int32 // 1 for the first connection of the session
 	c              *Conn
 	connectRequest []byte // the library's connect request
-	head           []byte // data that the library has not read yet
+	unread         []byte // data that the library has not read yet
 	br             *bufio.Reader
 	restoring      int // number of setWatches requests awaiting a reply
 
-	seen         atomic.Pointer[Mark] // all events up to here have been read
-	minRoundTrip atomic.Int64         // the shortest round trip; 0 before the first reply
-	refusedOp    atomic.Bool          // the connection was closed because of an unsupported operation
+	seen             atomic.Pointer[Mark] // all events up to here have been read
+	minRoundTrip     atomic.Int64         // the shortest round trip; 0 before the first reply
+	hitUnsupportedOp atomic.Bool          // the connection was closed because of an unsupported operation
 
 	mu     sync.Mutex
 	inner  net.Conn // nil before the handshake
-	over   bool
+	closed bool
 	tails  []*Tail
 	pings  []time.Duration // send times (MonotonicNow) of the unanswered pings
 	pinger *time.Timer     // for the next ping; nil before the handshake
 
-	write sync.Mutex // serializes frame writes
+	writeMu sync.Mutex // serializes frame writes
 }
 
 func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
@@ -64,7 +64,7 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 // Write sends whole frames. The library writes each in one call.
 func (s *zkTransport) Write(b []byte) (int, error) {
 	s.mu.Lock()
-	inner, over := s.inner, s.over
+	inner, over := s.inner, s.closed
 	s.mu.Unlock()
 	switch {
 	case over:
@@ -76,8 +76,8 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 	if len(b) >= 8 && int32(binary.BigEndian.Uint32(b[4:])) == wire.XidPing {
 		s.pingSent()
 	}
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	return inner.Write(b)
 }
 
@@ -91,14 +91,14 @@ func (s *zkTransport) Read(b []byte) (int, error) {
 			return 0, err
 		}
 	}
-	for len(s.head) == 0 {
+	for len(s.unread) == 0 {
 		if err := s.readFrame(); err != nil {
 			s.closeWithError()
 			return 0, err
 		}
 	}
-	n := copy(b, s.head)
-	s.head = s.head[n:]
+	n := copy(b, s.unread)
+	s.unread = s.unread[n:]
 	return n, nil
 }
 
@@ -144,11 +144,11 @@ func (s *zkTransport) readFrame() error {
 	}
 	s.noteZxid(h.Zxid)
 	switch {
-	case h.Xid >= ownXids:
+	case h.Xid >= firstOwnXid:
 		s.c.completeCall(h.Xid, outcome{code: h.Err, zxid: h.Zxid, body: d.Rest()})
 	case h.Xid == wire.XidAuth:
 		err := s.applyReplyCode(h.Err, false)
-		if err != nil && !mayRepeat(err) {
+		if err != nil && !isRetryable(err) {
 			s.c.markEnded(fmt.Errorf("%w: the server refused the identity", ErrNoAuth))
 		}
 		return err
@@ -156,12 +156,12 @@ func (s *zkTransport) readFrame() error {
 		s.restoring--
 		return s.applyReplyCode(h.Err, false) // on failure, the next connection restores the watches
 	case h.Xid == wire.XidPing:
-		if replies[h.Err].effect == reconnect || replies[h.Err].effect == expired {
+		if replyCodes[h.Err].effect == effectReconnect || replyCodes[h.Err].effect == effectExpired {
 			return s.applyReplyCode(h.Err, false)
 		}
 		s.pingAnswered()
 	default:
-		s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
+		s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 	}
 	return nil
 }
@@ -183,8 +183,8 @@ func (s *zkTransport) noteRoundTrip(d time.Duration) {
 	}
 }
 
-// roundTrip returns the shortest round-trip time on the current connection, or 0 if it is unknown.
-func (c *Conn) roundTrip() time.Duration {
+// minRoundTrip returns the shortest round-trip time on the current connection, or 0 if it is unknown.
+func (c *Conn) minRoundTrip() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.live == nil {
@@ -200,7 +200,7 @@ func (s *zkTransport) skipOversized(long *wire.FrameTooLongError) error {
 		return err
 	}
 	xid := int32(binary.BigEndian.Uint32(head[:]))
-	if xid < ownXids {
+	if xid < firstOwnXid {
 		return long
 	}
 	if _, err := io.CopyN(io.Discard, s.br, long.Length-int64(len(head))); err != nil {
@@ -222,21 +222,21 @@ func (s *zkTransport) closeWithError() {
 		calls = c.takeCalls()
 	}
 	c.mu.Unlock()
-	s.shut()
+	s.closeSocket()
 	for _, k := range calls {
-		k.done <- outcome{err: errCut}
+		k.done <- outcome{err: errDisconnected}
 	}
 }
 
-func (s *zkTransport) shut() {
+func (s *zkTransport) closeSocket() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.over {
+	if !s.closed {
 		for _, t := range s.tails {
 			close(t.ended)
 		}
 	}
-	s.over = true
+	s.closed = true
 	if s.pinger != nil {
 		s.pinger.Stop()
 	}

@@ -30,7 +30,7 @@ func (c *Conn) Recipe(paths ...string) *Recipe {
 func (r *Recipe) Beside(roots ...string) *Recipe {
 	scope := &recipeScope{paths: r.scope.paths}
 	for _, root := range roots {
-		scope.beside = append(scope.beside, addChroot(r.cfg.Chroot, root))
+		scope.extraRoots = append(scope.extraRoots, addChroot(r.cfg.Chroot, root))
 	}
 	return &Recipe{r.Conn, scope}
 }
@@ -38,7 +38,7 @@ func (r *Recipe) Beside(roots ...string) *Recipe {
 // Prepare prefetches the ACLs of the recipe's paths, unless they are cached. Running it concurrently with
 // another request saves a round trip on the next write.
 func (r *Recipe) Prepare(ctx context.Context) {
-	choice := r.newACLChoice(r.withScope(ctx))
+	choice := r.newACLResolver(r.withScope(ctx))
 	for _, path := range r.scope.paths {
 		_, _ = choice.lookUp(ctx, path) // on failure, the write reads the ACL itself
 	}
@@ -89,11 +89,11 @@ const aclMaxAge = time.Second
 
 // recipeScope holds a recipe's paths, including the chroot, and its ACL cache.
 type recipeScope struct {
-	paths  []string
-	beside []string
+	paths      []string
+	extraRoots []string
 
-	mu   sync.Mutex
-	read map[string]recentACL
+	mu       sync.Mutex
+	aclCache map[string]recentACL
 }
 
 type recentACL struct {
@@ -103,21 +103,21 @@ type recentACL struct {
 }
 
 // aclSource returns the recipe path whose ACL the znode at path inherits, or "" if there is none.
-func (s *recipeScope) home(path string) (home string) {
+func (s *recipeScope) aclSource(path string) (recipePath string) {
 	if s == nil {
 		return ""
 	}
 	for _, p := range s.paths {
-		if p != path && covers(p, path, true) && len(p) > len(home) {
-			home = p
+		if p != path && covers(p, path, true) && len(p) > len(recipePath) {
+			recipePath = p
 		}
 	}
-	for _, root := range s.beside {
-		if home == "" && covers(root, path, true) && !covers(path, s.paths[0], true) {
-			home = s.paths[0]
+	for _, root := range s.extraRoots {
+		if recipePath == "" && covers(root, path, true) && !covers(path, s.paths[0], true) {
+			recipePath = s.paths[0]
 		}
 	}
-	return home
+	return recipePath
 }
 
 func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
@@ -126,7 +126,7 @@ func (s *recipeScope) cachedACL(path string) (pathACL, bool) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r, ok := s.read[path]
+	r, ok := s.aclCache[path]
 	return r.pathACL, ok && MonotonicNow()-r.at < aclMaxAge
 }
 
@@ -139,11 +139,11 @@ func (s *recipeScope) cacheACL(path string, found pathACL) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if found.missing {
-		delete(s.read, path)
+		delete(s.aclCache, path)
 		return
 	}
-	if s.read == nil {
-		s.read = make(map[string]recentACL)
+	if s.aclCache == nil {
+		s.aclCache = make(map[string]recentACL)
 	}
-	s.read[path] = recentACL{found, MonotonicNow()}
+	s.aclCache[path] = recentACL{found, MonotonicNow()}
 }

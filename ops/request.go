@@ -18,8 +18,8 @@ const MaxRequest = wire.DefaultMaxFrame
 
 // A request may be retried after these errors, and after a busyError.
 var (
-	errCut    = errors.New("connection lost") // callers see this only if nothing was written
-	errUnsent = errors.New("not sent")
+	errDisconnected = errors.New("connection lost") // callers see this only if nothing was written
+	errUnsent       = errors.New("not sent")
 )
 
 // request describes an operation to send to a server.
@@ -33,20 +33,20 @@ type request struct {
 // call is one attempt at a request. Every call goes through [zkTransport.send] and [call.receive].
 type call struct {
 	request
-	s       *zkTransport
-	write   write  // the request as it is sent
-	encoded []byte // for writes, the frame bytes after the xid
-	xid     int32
-	end     int           // end offset of this call's frame in the send buffer
-	began   time.Time     // for the trace
-	sent    time.Duration // MonotonicNow at the time of sending
-	err     error         // why it was not sent
-	last    bool          // pipelined with a closeSession request
-	zxid    int64         // from the reply header
-	done    chan outcome
+	s             *zkTransport
+	outgoing      wireRequest // the request as it is sent
+	encoded       []byte      // for writes, the frame bytes after the xid
+	xid           int32
+	end           int           // end offset of this call's frame in the send buffer
+	began         time.Time     // for the trace
+	sent          time.Duration // MonotonicNow at the time of sending
+	err           error         // why it was not sent
+	closesSession bool          // pipelined with a closeSession request
+	zxid          int64         // from the reply header
+	done          chan outcome
 
-	recorded bool   // a dry-run write that was recorded instead of sent
-	answer   []byte // simulated reply to a dry-run write
+	recorded    bool   // a dry-run write that was recorded instead of sent
+	dryRunReply []byte // simulated reply to a dry-run write
 }
 
 type outcome struct {
@@ -63,14 +63,14 @@ func isWriteOp(op wire.Op) bool {
 
 // do sends a request, retries it while that is safe, and returns the reply body.
 func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
-	err = c.repeat(ctx, func(s *zkTransport) (err error) {
+	err = c.withRetry(ctx, func(s *zkTransport) (err error) {
 		body, err = s.roundTrip(ctx, r)
 		return err
 	})
 	return body, err
 }
 
-// roundTrip sends a request on this connection and waits for its reply.
+// minRoundTrip sends a request on this connection and waits for its reply.
 func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) {
 	return s.send(ctx, r)[0].receive(ctx)
 }
@@ -83,7 +83,7 @@ func (s *zkTransport) send(ctx context.Context, requests ...request) []call {
 		return s.record(ctx, log, requests)
 	}
 	asked := len(requests)
-	closes := s.c.closesBehind(ctx, requests)
+	closes := s.c.shouldPipelineClose(ctx, requests)
 	if closes {
 		requests = append(slices.Clip(requests), request{op: wire.OpCloseSession})
 	}
@@ -116,18 +116,18 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if isWriteOp(k.op) && c.cfg.ReadOnly {
 			return nil, ErrReadOnly
 		}
-		if k.write, err = c.fence(ctx, k.op, k.body); err != nil {
+		if k.outgoing, err = c.fence(ctx, k.op, k.body); err != nil {
 			return nil, err
 		}
 		if err := c.require(ctx, k.newestOp()); err != nil {
 			return nil, err
 		}
-		k.xid = ownXids | c.lastXid.Add(1)&(ownXids-1)
+		k.xid = firstOwnXid | c.lastXid.Add(1)&(firstOwnXid-1)
 		start := len(frames)
-		h := wire.RequestHeader{Xid: k.xid, Op: k.write.op}
+		h := wire.RequestHeader{Xid: k.xid, Op: k.outgoing.op}
 		frames = h.Append(append(frames, 0, 0, 0, 0))
-		if k.write.body != nil {
-			frames = k.write.body.Append(frames)
+		if k.outgoing.body != nil {
+			frames = k.outgoing.body.Append(frames)
 		}
 		frames = wire.PutLength(frames, start)
 		k.end = len(frames)
@@ -136,7 +136,7 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		}
 		if isWriteOp(k.op) {
 			k.encoded = frames[start+8:]
-			if err := c.harmful.admit(k); err != nil {
+			if err := c.poison.admit(k); err != nil {
 				return nil, err
 			}
 		}
@@ -150,16 +150,16 @@ func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 	c := s.c
 	sent := MonotonicNow()
 	c.mu.Lock()
-	if c.live != s || c.disposal.closedOn == s {
+	if c.live != s || c.oneShot.closedOn == s {
 		c.mu.Unlock()
 		return 0, errUnsent
 	}
-	c.disposal.allowed = c.disposal.allowed || session.IsDisposable(ctx)
+	c.oneShot.allowed = c.oneShot.allowed || session.IsOneShot(ctx)
 	if closes {
-		c.disposal.closedOn = s
+		c.oneShot.closedOn = s
 	}
 	for i := range calls {
-		calls[i].sent, calls[i].last = sent, closes
+		calls[i].sent, calls[i].closesSession = sent, closes
 		c.calls[calls[i].xid] = &calls[i]
 	}
 	c.mu.Unlock()
@@ -173,7 +173,7 @@ func (s *zkTransport) transmit(ctx context.Context, calls []call, frames []byte,
 // receive waits for the reply. A write that may have been applied fails with [ErrOutcomeUnknown].
 func (k *call) receive(ctx context.Context) (body []byte, err error) {
 	if k.recorded {
-		return k.answer, k.err
+		return k.dryRunReply, k.err
 	}
 	err = k.err
 	if err == nil {
@@ -197,10 +197,10 @@ func (k *call) wait(ctx context.Context) outcome {
 
 // interpret turns an outcome into the result for the caller.
 func (k *call) interpret(out outcome) ([]byte, error) {
-	k.recordAbility(out)
+	k.recordOpSupport(out)
 	write := isWriteOp(k.op)
 	if write {
-		k.s.c.harmful.recordOutcome(k, out)
+		k.s.c.poison.recordOutcome(k, out)
 	}
 	switch {
 	case out.err != nil && write:
@@ -209,21 +209,21 @@ func (k *call) interpret(out outcome) ([]byte, error) {
 		return nil, out.err
 	}
 	code := out.code
-	if code == wire.CodeOK && k.write.op == wire.OpMulti {
+	if code == wire.CodeOK && k.outgoing.op == wire.OpMulti {
 		code = multiCode(out.body)
-		if replies[code].effect == expired && k.s.refusesEphemerals() {
+		if replyCodes[code].effect == effectExpired && k.s.rejectsEphemerals() {
 			return nil, errLocalSession
 		}
 	}
-	if write && replies[code].effect == logged {
-		k.s.c.confirmed.Agree(k.sent)
+	if write && replyCodes[code].effect == effectLogged {
+		k.s.c.confirmed.RecordQuorumAck(k.sent)
 	}
 	err := k.s.applyReplyCode(code, write)
-	class := replies[code].class
-	if out.code != wire.CodeOK || class == temporary || class == unknown || code == wire.CodeRuntimeInconsistency {
+	class := replyCodes[code].class
+	if out.code != wire.CodeOK || class == classTemporary || class == classUnknown || code == wire.CodeRuntimeInconsistency {
 		return nil, err
 	}
-	return k.write.answer(out.body) // for a failed multi, the caller finds the failing operation in the body
+	return k.outgoing.unwrapReply(out.body) // for a failed multi, the caller finds the failing operation in the body
 }
 
 // completeCall passes an outcome to the call that waits for it, if there is one.
@@ -241,7 +241,7 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 			c.watches.add(k.watch, k.op, out.code)
 		}
 	}
-	if k.last && k.op == wire.OpCloseSession {
+	if k.closesSession && k.op == wire.OpCloseSession {
 		if out.err == nil && out.code == wire.CodeOK {
 			c.forgetSession()
 		}
@@ -260,7 +260,7 @@ func (k *call) trace(err error) {
 	if err != nil {
 		result = err.Error()
 	}
-	k.s.c.tracing.Lock()
-	defer k.s.c.tracing.Unlock()
+	k.s.c.traceMu.Lock()
+	defer k.s.c.traceMu.Unlock()
 	fmt.Fprintf(w, "%s %q %.3fms %s\n", k.op, k.path, float64(time.Since(k.began).Microseconds())/1000, result)
 }

@@ -10,7 +10,7 @@ import (
 // dryRunRecorder simulates the server's replies to writes during a dry run. Znode writes succeed, unless they
 // begin by creating a znode that already exists or has no parent. Callers rely on those two errors to learn
 // which znodes they must create. Reads go to the real servers and do not reflect recorded writes.
-type recorder struct {
+type dryRunRecorder struct {
 	c   *Conn
 	log *dryrun.Log
 }
@@ -24,13 +24,13 @@ func (s *zkTransport) record(ctx context.Context, log *dryrun.Log, requests []re
 			continue
 		}
 		calls[i] = call{request: r, s: s, recorded: true}
-		calls[i].answer, calls[i].err = recorder{s.c, log}.answer(ctx, r)
+		calls[i].dryRunReply, calls[i].err = dryRunRecorder{s.c, log}.answer(ctx, r)
 	}
 	return calls
 }
 
 // answer records a write, and returns the body of the reply that a server would give.
-func (r recorder) answer(ctx context.Context, req request) ([]byte, error) {
+func (r dryRunRecorder) answer(ctx context.Context, req request) ([]byte, error) {
 	switch body := req.body.(type) {
 	case *wire.MultiRequest:
 		return r.multi(ctx, body.Ops)
@@ -51,7 +51,7 @@ func (r recorder) answer(ctx context.Context, req request) ([]byte, error) {
 	return nil, ErrReadOnly
 }
 
-func (r recorder) create(ctx context.Context, op wire.Op, path string) ([]byte, error) {
+func (r dryRunRecorder) create(ctx context.Context, op wire.Op, path string) ([]byte, error) {
 	if code, err := r.checkCreate(ctx, path); err != nil {
 		return nil, err
 	} else if code != wire.CodeOK {
@@ -65,7 +65,7 @@ func (r recorder) create(ctx context.Context, op wire.Op, path string) ([]byte, 
 	return reply.Append(nil), nil
 }
 
-func (r recorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, error) {
+func (r dryRunRecorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, error) {
 	results := make([]wire.MultiResult, len(txn))
 	if len(txn) > 0 && isCreate(txn[0].Op) && !isSequential(txn[0]) {
 		if code, err := r.checkCreate(ctx, txn[0].Create.Path); err != nil {
@@ -99,7 +99,7 @@ func (r recorder) multi(ctx context.Context, txn []wire.MultiOp) ([]byte, error)
 }
 
 // checkCreate returns the code that the servers would return for a create, ignoring permissions.
-func (r recorder) checkCreate(ctx context.Context, path string) (wire.Code, error) {
+func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code, error) {
 	switch parent := Parent(path); {
 	case r.isCreated(path):
 		return wire.CodeNodeExists, nil
@@ -117,15 +117,15 @@ func (r recorder) checkCreate(ctx context.Context, path string) (wire.Code, erro
 	return wire.CodeOK, err
 }
 
-func (r recorder) isVisible(path string) bool {
+func (r dryRunRecorder) isVisible(path string) bool {
 	return r.c.cfg.Chroot == "" || covers(r.c.cfg.Chroot, path, true)
 }
 
-func (r recorder) isCreated(path string) bool {
+func (r dryRunRecorder) isCreated(path string) bool {
 	return r.isVisible(path) && r.log.Has(dryrun.Write{Action: dryrun.Create, Path: stripChroot(r.c.cfg.Chroot, path)})
 }
 
-func (r recorder) add(action dryrun.Action, path string) {
+func (r dryRunRecorder) add(action dryrun.Action, path string) {
 	if r.isVisible(path) {
 		r.log.Add(r.c, dryrun.Write{Action: action, Path: stripChroot(r.c.cfg.Chroot, path)})
 	}

@@ -56,7 +56,7 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 	}
 	// The addresses may be aliases for the same servers. Lock znode names are unique, so finding the znode
 	// here proves that this is the same ensemble.
-	if err := c.ask(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
+	if err := c.doAndDecode(ctx, "exists", wire.OpExists, l.node, &wire.PathWatchRequest{Path: l.node}, &wire.Stat{}); err == nil {
 		return l.node, nil
 	}
 	held, err := l.held(ctx)
@@ -68,7 +68,7 @@ func (c *Conn) fencePath(ctx context.Context, l fenceLock) (string, error) {
 
 // wireRequest is a request in the form in which it is sent. A fenced write is wrapped in a multi that first
 // checks the lock znodes.
-type write struct {
+type wireRequest struct {
 	op     wire.Op
 	body   wire.Record
 	locks  []string // checked lock znodes, without the chroot
@@ -76,8 +76,8 @@ type write struct {
 }
 
 // fence wraps a write in checks for the locks in ctx. Other requests are unchanged.
-func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, error) {
-	w := write{op: op, body: body}
+func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (wireRequest, error) {
+	w := wireRequest{op: op, body: body}
 	if len(fences(ctx)) == 0 || !isWriteOp(op) {
 		return w, nil
 	}
@@ -86,7 +86,7 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 	default:
 		return w, fmt.Errorf("%w: a transaction cannot contain %v", ErrNoFence, op)
 	}
-	f := &fenced{op: op, body: body}
+	f := &fencedMulti{op: op, body: body}
 	for _, l := range fences(ctx) {
 		node, err := c.fencePath(ctx, l)
 		if err != nil {
@@ -108,13 +108,13 @@ func (c *Conn) fence(ctx context.Context, op wire.Op, body wire.Record) (write, 
 
 // unwrapReply strips the results of the lock checks from a reply. It returns [ErrFenced] if a lock znode is
 // gone, or the write's own error if a single write failed.
-func (w *write) answer(reply []byte) ([]byte, error) {
+func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 	if len(w.locks) == 0 {
 		return reply, nil
 	}
 	d := wire.NewDecoder(reply)
 	for _, n := range w.locks {
-		switch code := result(&d); code {
+		switch code := decodeResultCode(&d); code {
 		case wire.CodeOK, wire.CodeRuntimeInconsistency: // it exists, or was not checked
 		case wire.CodeNoNode:
 			return nil, fmt.Errorf("%w: %s is gone", ErrFenced, n)
@@ -123,7 +123,7 @@ func (w *write) answer(reply []byte) ([]byte, error) {
 		}
 	}
 	if w.single {
-		if code := result(&d); code != wire.CodeOK {
+		if code := decodeResultCode(&d); code != wire.CodeOK {
 			return nil, codeError(code)
 		}
 	}
@@ -131,7 +131,7 @@ func (w *write) answer(reply []byte) ([]byte, error) {
 }
 
 // decodeResultCode reads the header of one multi result and returns its error code.
-func result(d *wire.Decoder) wire.Code {
+func decodeResultCode(d *wire.Decoder) wire.Code {
 	op, _, _ := wire.Op(d.Int32()), d.Bool(), d.Int32()
 	if op == wire.OpError {
 		return wire.Code(d.Int32())
@@ -139,16 +139,16 @@ func result(d *wire.Decoder) wire.Code {
 	return wire.CodeOK
 }
 
-// fenced is the body of a multi: the checks, then the write. Inside a multi, a request has the same encoding
+// fencedMulti is the body of a multi: the checks, then the write. Inside a multi, a request has the same encoding
 // as alone, and the operations of another multi can be appended.
-type fenced struct {
+type fencedMulti struct {
 	checks []wire.CheckRequest
 	op     wire.Op
 	body   wire.Record
 }
 
 // Append encodes the record.
-func (f *fenced) Append(b []byte) []byte {
+func (f *fencedMulti) Append(b []byte) []byte {
 	for i := range f.checks {
 		b = f.checks[i].Append(wire.AppendMultiHeader(b, wire.OpCheck, false, -1))
 	}

@@ -17,7 +17,7 @@ func (c *Conn) FreshChildren(ctx context.Context, path string) ([]string, error)
 	}
 	sync := request{op: wire.OpSync, path: path, body: &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}}
 	var list childrenAndStat
-	err := c.repeat(ctx, func(s *zkTransport) error {
+	err := c.withRetry(ctx, func(s *zkTransport) error {
 		calls := s.send(ctx, sync, c.readRequest(wire.OpGetChildren2, path, false))
 		_, syncErr := calls[0].receive(ctx)
 		body, listErr := calls[1].receive(ctx)
@@ -83,7 +83,7 @@ func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 //
 // Most programs want [Recipe.Multi].
 func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
-	if len(creates) > 1 && r.can.knownKind() == kindUnknown {
+	if len(creates) > 1 && r.features.knownKind() == kindUnknown {
 		creates = slices.Clone(creates)
 		for i := range creates {
 			if creates[i].Op == wire.OpCreate2 {
@@ -112,7 +112,7 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bo
 	name := wire.OpMulti
 	if plainCreate {
 		name = ops[0].Op
-		s.plainCreateOp = normalized(ops[0]).Create.Path
+		s.plainCreatePath = normalized(ops[0]).Create.Path
 	}
 	for i, p := range slices.Concat(then.lists, then.values) {
 		read := wire.OpGetChildren2
@@ -126,7 +126,7 @@ func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bo
 		s.reads[i].watch = then.watch
 	}
 	if err := c.submit(ctx, &s); err != nil {
-		return nil, nil, wrapError(name.String(), s.plainCreateOp, err)
+		return nil, nil, wrapError(name.String(), s.plainCreatePath, err)
 	}
 	found := make([]Found, len(s.reads))
 	for i, read := range s.reads {

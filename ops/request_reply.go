@@ -11,63 +11,63 @@ import (
 type replyClass int
 
 const (
-	final     replyClass = iota // permanent rejection, unrelated to the state of a znode
-	answer                      // success, or an error caused by the state of a znode
-	temporary                   // the request was not executed and may be retried
-	unknown                     // a write may have been applied; only reads may be retried
+	classPermanent replyClass = iota // permanent rejection, unrelated to the state of a znode
+	classResult                      // success, or an error caused by the state of a znode
+	classTemporary                   // the request was not executed and may be retried
+	classUnknown                     // a write may have been applied; only reads may be retried
 )
 
 // sessionEffect is what a reply code means for the session.
 type sessionEffect int
 
 const (
-	none      sessionEffect = iota
-	logged                  // a write with this code was logged by a quorum
-	reconnect               // the connection no longer owns the session
-	expired                 // the session has expired
+	effectNone      sessionEffect = iota
+	effectLogged                  // a write with this code was logged by a quorum
+	effectReconnect               // the connection no longer owns the session
+	effectExpired                 // the session has expired
 )
 
 // replyCodes classifies the codes of replies and multi results. Unlisted codes are permanent failures.
-var replies = map[wire.Code]struct {
+var replyCodes = map[wire.Code]struct {
 	class  replyClass
 	effect sessionEffect
 	err    error // nil: the code itself is the error
 }{
-	wire.CodeOK:                      {answer, logged, nil},
-	wire.CodeNoNode:                  {answer, logged, ErrNoNode},
-	wire.CodeNodeExists:              {answer, logged, ErrNodeExists},
-	wire.CodeNotEmpty:                {answer, logged, ErrNotEmpty},
-	wire.CodeBadVersion:              {answer, logged, ErrBadVersion},
-	wire.CodeNoAuth:                  {answer, none, ErrNoAuth},
-	wire.CodeNoChildrenForEphemerals: {answer, none, ErrNoChildrenForEphemerals},
-	wire.CodeQuotaExceeded:           {answer, none, nil},
-	wire.CodeNoWatcher:               {answer, none, nil},
+	wire.CodeOK:                      {classResult, effectLogged, nil},
+	wire.CodeNoNode:                  {classResult, effectLogged, ErrNoNode},
+	wire.CodeNodeExists:              {classResult, effectLogged, ErrNodeExists},
+	wire.CodeNotEmpty:                {classResult, effectLogged, ErrNotEmpty},
+	wire.CodeBadVersion:              {classResult, effectLogged, ErrBadVersion},
+	wire.CodeNoAuth:                  {classResult, effectNone, ErrNoAuth},
+	wire.CodeNoChildrenForEphemerals: {classResult, effectNone, ErrNoChildrenForEphemerals},
+	wire.CodeQuotaExceeded:           {classResult, effectNone, nil},
+	wire.CodeNoWatcher:               {classResult, effectNone, nil},
 
-	wire.CodeThrottled:    {temporary, none, nil},
-	wire.CodeSessionMoved: {temporary, reconnect, ErrSessionMoved},
+	wire.CodeThrottled:    {classTemporary, effectNone, nil},
+	wire.CodeSessionMoved: {classTemporary, effectReconnect, ErrSessionMoved},
 
-	wire.CodeConnectionLoss:   {unknown, reconnect, nil},
-	wire.CodeOperationTimeout: {unknown, none, ErrTimeout},
-	wire.CodeRequestTimeout:   {unknown, none, ErrTimeout},
-	wire.CodeSystemError:      {unknown, none, nil},
+	wire.CodeConnectionLoss:   {classUnknown, effectReconnect, nil},
+	wire.CodeOperationTimeout: {classUnknown, effectNone, ErrTimeout},
+	wire.CodeRequestTimeout:   {classUnknown, effectNone, ErrTimeout},
+	wire.CodeSystemError:      {classUnknown, effectNone, nil},
 
-	wire.CodeSessionExpired:           {final, expired, ErrSessionExpired},
-	wire.CodeUnknownSession:           {final, expired, ErrSessionExpired},
-	wire.CodeAuthFailed:               {final, none, ErrNoAuth},
-	wire.CodeSessionClosedRequireSASL: {final, none, ErrNoAuth},
-	wire.CodeInvalidACL:               {final, none, ErrInvalidACL},
-	wire.CodeBadArguments:             {final, none, ErrBadArguments},
-	wire.CodeUnimplemented:            {final, none, ErrUnsupported},
-	wire.CodeNotReadOnly:              {final, none, ErrReadOnly},
-	wire.CodeMarshallingError:         {final, none, nil},
-	wire.CodeRuntimeInconsistency:     {final, none, nil},
-	wire.CodeDataInconsistency:        {final, none, nil},
-	wire.CodeAPIError:                 {final, none, nil},
-	wire.CodeInvalidCallback:          {final, none, nil},
-	wire.CodeEphemeralOnLocalSession:  {final, none, nil},
-	wire.CodeNewConfigNoQuorum:        {final, none, nil},
-	wire.CodeReconfigInProgress:       {final, none, nil},
-	wire.CodeReconfigDisabled:         {final, none, nil},
+	wire.CodeSessionExpired:           {classPermanent, effectExpired, ErrSessionExpired},
+	wire.CodeUnknownSession:           {classPermanent, effectExpired, ErrSessionExpired},
+	wire.CodeAuthFailed:               {classPermanent, effectNone, ErrNoAuth},
+	wire.CodeSessionClosedRequireSASL: {classPermanent, effectNone, ErrNoAuth},
+	wire.CodeInvalidACL:               {classPermanent, effectNone, ErrInvalidACL},
+	wire.CodeBadArguments:             {classPermanent, effectNone, ErrBadArguments},
+	wire.CodeUnimplemented:            {classPermanent, effectNone, ErrUnsupported},
+	wire.CodeNotReadOnly:              {classPermanent, effectNone, ErrReadOnly},
+	wire.CodeMarshallingError:         {classPermanent, effectNone, nil},
+	wire.CodeRuntimeInconsistency:     {classPermanent, effectNone, nil},
+	wire.CodeDataInconsistency:        {classPermanent, effectNone, nil},
+	wire.CodeAPIError:                 {classPermanent, effectNone, nil},
+	wire.CodeInvalidCallback:          {classPermanent, effectNone, nil},
+	wire.CodeEphemeralOnLocalSession:  {classPermanent, effectNone, nil},
+	wire.CodeNewConfigNoQuorum:        {classPermanent, effectNone, nil},
+	wire.CodeReconfigInProgress:       {classPermanent, effectNone, nil},
+	wire.CodeReconfigDisabled:         {classPermanent, effectNone, nil},
 }
 
 // codeError returns the error for a reply code: a sentinel if there is one, otherwise the code.
@@ -75,7 +75,7 @@ func codeError(code wire.Code) error {
 	if code == wire.CodeOK {
 		return nil
 	}
-	if err := replies[code].err; err != nil {
+	if err := replyCodes[code].err; err != nil {
 		return err
 	}
 	return code
@@ -92,20 +92,20 @@ func (s *zkTransport) applyReplyCode(code wire.Code, write bool) error {
 	if code == wire.CodeOK {
 		return nil
 	}
-	reply := replies[code]
+	reply := replyCodes[code]
 	switch reply.effect {
-	case reconnect:
+	case effectReconnect:
 		s.closeWithError()
-	case expired:
+	case effectExpired:
 		s.c.markEnded(ErrSessionExpired)
 	}
 	switch {
-	case reply.class == answer, reply.class == final:
+	case reply.class == classResult, reply.class == classPermanent:
 		return codeError(code)
-	case reply.class == unknown && write:
+	case reply.class == classUnknown && write:
 		return errtext.New(ErrOutcomeUnknown, "%v; the write may have been applied", code)
-	case reply.effect == reconnect:
-		return errCut
+	case reply.effect == effectReconnect:
+		return errDisconnected
 	}
 	return busyError{code}
 }
@@ -125,10 +125,10 @@ func multiCode(reply []byte) wire.Code {
 	return code
 }
 
-// aboutZnode reports whether err concerns one znode only, so that work on other znodes can continue.
-func aboutZnode(err error) bool {
+// isZnodeError reports whether err concerns one znode only, so that work on other znodes can continue.
+func isZnodeError(err error) bool {
 	if code, ok := errors.AsType[wire.Code](err); ok {
-		return replies[code].class == answer
+		return replyCodes[code].class == classResult
 	}
 	return errors.Is(err, ErrNoNode) || errors.Is(err, ErrNoAuth)
 }

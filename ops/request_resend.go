@@ -11,29 +11,31 @@ import (
 )
 
 // maxDisconnects is the number of connection losses after which a request is no longer retried.
-const maxCuts = 5
+const maxDisconnects = 5
 
-var errCutOften = errtext.New(ErrConnLost, "the connection was lost %d times at this request; nothing was written", maxCuts)
+var errTooManyDisconnects = errtext.New(ErrConnLost, "the connection was lost %d times at this request; nothing was written", maxDisconnects)
 
 // retryBudget limits the retries of one request.
 type retryBudget struct {
-	pause await.Backoff
-	cuts  int
-	busy  time.Time // time of the first busyError
+	backoff     await.Backoff
+	disconnects int
+	busySince   time.Time // time of the first busyError
 }
 
 // isRetryable reports whether it is safe and useful to resend a request that failed with err.
-func mayRepeat(err error) bool {
+func isRetryable(err error) bool {
 	_, busy := errors.AsType[busyError](err)
 	return busy || lostConnection(err)
 }
 
-func lostConnection(err error) bool { return errors.Is(err, errCut) || errors.Is(err, errUnsent) }
+func lostConnection(err error) bool {
+	return errors.Is(err, errDisconnected) || errors.Is(err, errUnsent)
+}
 
 // wait backs off if necessary and returns nil if a request that failed with err may be retried. Otherwise it
 // returns the error to report.
 func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
-	if !mayRepeat(err) {
+	if !isRetryable(err) {
 		return err
 	}
 	if err := c.Err(); err != nil {
@@ -41,23 +43,23 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 	}
 	busy, ok := errors.AsType[busyError](err)
 	if !ok {
-		a.cuts++
-		if a.cuts >= maxCuts {
-			return errCutOften
+		a.disconnects++
+		if a.disconnects >= maxDisconnects {
+			return errTooManyDisconnects
 		}
 		return nil // reconnectLimiter already delays the next connection
 	}
-	if a.busy.IsZero() {
-		a.busy = time.Now()
-	} else if time.Since(a.busy) >= c.cfg.ConnectTimeout {
+	if a.busySince.IsZero() {
+		a.busySince = time.Now()
+	} else if time.Since(a.busySince) >= c.cfg.ConnectTimeout {
 		return fmt.Errorf("%w: %w", ErrOverloaded, codeError(busy.code))
 	}
-	await.Pause(ctx, a.pause.Next())
+	await.Pause(ctx, a.backoff.Next())
 	return ctx.Err()
 }
 
 // withRetry calls try with the current connection, and retries within the limits of a retryBudget.
-func (c *Conn) repeat(ctx context.Context, try func(*zkTransport) error) error {
+func (c *Conn) withRetry(ctx context.Context, try func(*zkTransport) error) error {
 	var tries retryBudget
 	for {
 		s, err := c.awaitTransport(ctx)

@@ -10,7 +10,7 @@ import (
 
 // RetryPause is the delay before the first retry of a failed request. The delay doubles with each retry, up
 // to a limit.
-const RetryPause = await.FirstPause
+const RetryPause = await.MinBackoff
 
 // maxFailedAtServer limits the attempts of [Retry] that reach a server but get no result.
 const maxFailedAtServer = 12
@@ -26,7 +26,7 @@ func Retry(ctx context.Context, retryable func(error) bool, f func() error) erro
 	failed := 0
 	for {
 		err := f()
-		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errCutOften) || errors.Is(err, ErrOverloaded) {
+		if errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, errTooManyDisconnects) || errors.Is(err, ErrOverloaded) {
 			failed++
 		}
 		if err == nil || !retryable(err) || failed == maxFailedAtServer || !await.Pause(ctx, pause.Next()) {

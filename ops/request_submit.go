@@ -17,9 +17,9 @@ const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new zn
 // submission is a transaction and the reads pipelined after it. Every create goes through a submission, so
 // that default ACLs are always applied. Its paths include the chroot.
 type submission struct {
-	txn           []wire.MultiOp
-	plainCreateOp string // if set, txn is one create, sent without a multi and traced with this path
-	reads         []request
+	txn             []wire.MultiOp
+	plainCreatePath string // if set, txn is one create, sent without a multi and traced with this path
+	reads           []request
 
 	results []wire.MultiResult
 	zxid    int64     // the transaction's zxid, if it was applied
@@ -32,9 +32,9 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
 		return c.exchange(ctx, s, s.txn, s.reads)
 	}
-	choice := c.newACLChoice(ctx)
-	choice.guesses = c.mayGuess(ctx, s.txn)
-	if session.GuessesACL(ctx) && !choice.guesses {
+	choice := c.newACLResolver(ctx)
+	choice.assumeOpen = c.mayAssumeOpenACL(ctx, s.txn)
+	if session.GuessesACL(ctx) && !choice.assumeOpen {
 		return session.ErrACLNeeded
 	}
 	sent, err := choice.fill(ctx, s.txn)
@@ -63,13 +63,13 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 // transaction.
 func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, reads []request) error {
 	first := request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: txn}}
-	if s.plainCreateOp != "" {
-		first = request{op: txn[0].Op, path: s.plainCreateOp, body: createBody(txn[0])}
+	if s.plainCreatePath != "" {
+		first = request{op: txn[0].Op, path: s.plainCreatePath, body: createBody(txn[0])}
 	}
 	requests := append([]request{first}, reads...)
 	var reply []byte
 	s.replies = make([]outcome, len(reads))
-	err := c.repeat(ctx, func(t *zkTransport) (err error) {
+	err := c.withRetry(ctx, func(t *zkTransport) (err error) {
 		calls := t.send(ctx, requests...)
 		reply, err = calls[0].receive(ctx)
 		s.zxid = calls[0].zxid
@@ -110,7 +110,7 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 
 // recordReplies stores the ACLs read for a.verify. It reports whether any differs from the ACL that was
 // assumed.
-func (a *aclChoice) recordReplies(replies []outcome) (changed bool) {
+func (a *aclResolver) recordReplies(replies []outcome) (changed bool) {
 	for i, path := range a.verify {
 		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)
 		if err != nil {
@@ -127,7 +127,7 @@ func (a *aclChoice) recordReplies(replies []outcome) (changed bool) {
 
 // correct resolves the ACLs again with the verified data, and fixes new znodes that were created with the
 // wrong ACL.
-func (a *aclChoice) correct(ctx context.Context, s *submission, sent []wire.MultiOp) {
+func (a *aclResolver) correct(ctx context.Context, s *submission, sent []wire.MultiOp) {
 	ctx = context.WithValue(ctx, fenceKey{}, []fenceLock(nil)) // setACL is not allowed in a multi, so it cannot be fenced
 	a.warnings = nil
 	wanted, err := a.fill(ctx, s.txn)

@@ -54,7 +54,7 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 			return
 		}
 		ctx, cancel := context.WithCancel(ctx)
-		s := scan{c: c, opts: opts, choose: choose, order: zpath.OrderOf(ctx), waiting: []pending{{path: root}}}
+		s := scan{c: c, opts: opts, choose: choose, order: zpath.OrderOf(ctx), waiting: []pendingZnode{{path: root}}}
 		batches := make(chan []*Visit)
 		var failed error
 		go func() { // exits when the scan is complete or ctx is cancelled
@@ -84,17 +84,17 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 // Read-ahead limits. The number of znodes in a batch depends on their value sizes and child counts. One batch
 // is read while the caller processes the previous one.
 const (
-	maxAhead   = 4000
-	namesAhead = 16000 // higher limit for names only, as each batch starts slowly to sample list sizes
-	aheadBytes = 8 << 20
-	firstCost  = aheadBytes / 240 // assumed znode size for a level that has not been read yet
-	costMemory = 256              // roughly how many small znodes it takes to forget a large one
+	readAheadZnodes = 4000
+	readAheadNames  = 16000 // higher limit for names only, as each batch starts slowly to sample list sizes
+	readAheadBytes  = 8 << 20
+	initialCost     = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
+	costDecay       = 256                  // roughly how many small znodes it takes to forget a large one
 
 	pendingBytes = 250 // memory of a znode that was read, besides its path and data
 )
 
-// pending is a znode that is still to be visited. Most have not been read, and need little memory.
-type pending struct {
+// pendingZnode is a znode that is still to be visited. Most have not been read, and need little memory.
+type pendingZnode struct {
 	path  string
 	depth int
 	visit *Visit // nil until it has been read
@@ -107,8 +107,8 @@ type scan struct {
 	choose  func(path string, children []string) []string
 	order   func(x, y string) int // nil means byte order
 	costs   []int                 // estimated bytes per znode at each depth, including its child list
-	waiting []pending             // stack of znodes to visit
-	paths   pathBlock
+	waiting []pendingZnode        // stack of znodes to visit
+	paths   pathArena
 	sizes   valueSample // recent value sizes, if the scan reads only Stats
 }
 
@@ -156,7 +156,7 @@ func (s *scan) cost(depth int) int {
 	if depth < len(s.costs) {
 		return s.costs[depth]
 	}
-	return firstCost
+	return initialCost
 }
 
 // updateCost updates the size estimate for a level. The estimate decays slowly, because a few small znodes
@@ -165,18 +165,18 @@ func (s *scan) updateCost(depth, bytes int) {
 	for len(s.costs) <= depth {
 		s.costs = append(s.costs, 0)
 	}
-	s.costs[depth] = max(bytes, s.costs[depth]-s.costs[depth]/costMemory)
+	s.costs[depth] = max(bytes, s.costs[depth]-s.costs[depth]/costDecay)
 }
 
 // advance reads the next znodes and adds their children.
 func (s *scan) advance(ctx context.Context) error {
 	pace := pacerOf(ctx)
-	most := namesAhead
+	maxCount := readAheadNames
 	if s.opts.Stat || s.opts.Data || s.opts.ACL {
-		most = maxAhead
+		maxCount = readAheadZnodes
 	}
 	top, unread := len(s.waiting), 0
-	for size := 0; top > 0 && unread < min(most, pace.step()) && size < aheadBytes; {
+	for size := 0; top > 0 && unread < min(maxCount, pace.step()) && size < readAheadBytes; {
 		top--
 		if next := s.waiting[top]; next.visit == nil {
 			unread++
@@ -199,7 +199,7 @@ func (s *scan) advance(ctx context.Context) error {
 	}
 	filled, err := s.fill(ctx, all)
 	if err == nil && s.opts.HideKeepers {
-		err = reader{c: s.c}.hideKeepers(ctx, filled)
+		err = bulkReader{c: s.c}.hidePlaceholders(ctx, filled)
 	}
 	if err != nil {
 		return err
@@ -217,7 +217,7 @@ func (s *scan) advance(ctx context.Context) error {
 }
 
 // pushChildren pushes the children of a znode that has been read onto the stack.
-func (s *scan) pushChildren(p pending) {
+func (s *scan) pushChildren(p pendingZnode) {
 	bytes := len(p.visit.Data)
 	names := p.visit.Children
 	if s.choose != nil && len(names) > 0 {
@@ -232,7 +232,7 @@ func (s *scan) pushChildren(p pending) {
 		slices.SortFunc(names, s.order)
 	}
 	for _, name := range slices.Backward(names) {
-		below := pending{path: s.paths.join(p.path, name), depth: p.depth + 1}
+		below := pendingZnode{path: s.paths.join(p.path, name), depth: p.depth + 1}
 		bytes += len(below.path) + pendingBytes
 		s.waiting = append(s.waiting, below)
 	}
@@ -240,10 +240,10 @@ func (s *scan) pushChildren(p pending) {
 }
 
 // pathArena allocates path strings from shared blocks. Retaining one path keeps its whole block alive.
-type pathBlock struct{ strings.Builder }
+type pathArena struct{ strings.Builder }
 
 // join is like [Join], but allocates from the arena.
-func (b *pathBlock) join(parent, name string) string {
+func (b *pathArena) join(parent, name string) string {
 	const blockBytes = 4 << 10
 	if need := len(parent) + 1 + len(name); b.Cap()-b.Len() < need {
 		b.Reset()

@@ -13,7 +13,7 @@ func (c *Conn) Count(ctx context.Context, path string) (int, error) {
 		return 0, wrapError("count", path, err)
 	}
 	var r wire.CountResponse
-	err := c.ask(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
+	err := c.doAndDecode(ctx, "count", wire.OpGetAllChildrenNumber, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	if !errors.Is(err, ErrUnsupported) {
 		return int(r.Total), err
 	}

@@ -11,7 +11,7 @@ import (
 // fill reads the given znodes and returns them in the same order. If the values take too much memory, it
 // leaves some znodes out, but never the first.
 func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
-	r := reader{c: s.c}
+	r := bulkReader{c: s.c}
 	if s.opts.ACL { // first, because its Stat gives the size of the value
 		if err := r.readEach(ctx, all, wire.OpGetACL); err != nil {
 			return nil, err
@@ -49,16 +49,16 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 // values are small.
 const (
 	smallValueBytes = 2 << 10 // on average
-	enoughSizes     = 200     // minimum sample for predicting the next value sizes
+	minSizeSamples  = 200     // minimum sample for predicting the next value sizes
 )
 
 // readStats reads the Stats of znodes. If recent values were small, it uses multiRead and discards the
 // values. It returns the znodes that were read this way separately from the rest.
 func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without []*Visit, err error) {
-	r := reader{c: s.c}
+	r := bulkReader{c: s.c}
 	without = all
-	if s.sizes.count >= enoughSizes && s.sizes.bytes <= s.sizes.count*smallValueBytes && s.c.require(ctx, wire.OpMultiRead) == nil {
-		p := readPass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: len(all) * smallValueBytes}
+	if s.sizes.count >= minSizeSamples && s.sizes.bytes <= s.sizes.count*smallValueBytes && s.c.require(ctx, wire.OpMultiRead) == nil {
+		p := readPass{bulkReader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: len(all) * smallValueBytes}
 		if err := p.run(ctx); err != nil && !errors.Is(err, ErrTooLarge) {
 			return nil, nil, err
 		}
@@ -69,7 +69,7 @@ func (s *scan) readStats(ctx context.Context, all []*Visit) (withValue, without 
 		return nil, nil, err
 	}
 	dropData(all)
-	if len(all) >= enoughSizes {
+	if len(all) >= minSizeSamples {
 		s.sizes = valueSample{}
 	}
 	for _, v := range all {
@@ -83,7 +83,7 @@ func (s *scan) atLastLevel(v *Visit) bool { return s.opts.Depth > 0 && v.Depth >
 
 // readValues reads values up to the read-ahead limit, and returns the znodes that it has read.
 func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
-	r := reader{c: s.c}
+	r := bulkReader{c: s.c}
 	if err := r.readSizes(ctx, all); err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 			atACL[i] = v.Stat
 		}
 	}
-	p := readPass{reader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * aheadBytes}
+	p := readPass{bulkReader: r, reads: []wire.Op{wire.OpGetData}, unread: all, byteLimit: 2 * readAheadBytes}
 	if err := p.run(ctx); err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func (s *scan) readValues(ctx context.Context, all []*Visit) ([]*Visit, error) {
 // checkReadable marks the znodes that the session may not read. Having a Stat proves nothing, because many
 // servers return it without a permission check. checkReadable requests the child list or the value, whichever
 // is smaller; one of them is nearly always empty.
-func (r reader) checkReadable(ctx context.Context, all []*Visit) error {
+func (r bulkReader) checkReadable(ctx context.Context, all []*Visit) error {
 	copies := make([]Visit, len(all))
 	byRead := make(map[wire.Op][]*Visit)
 	for i, v := range all {

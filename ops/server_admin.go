@@ -58,7 +58,7 @@ func Page(ctx context.Context, server string, port int, path string) ([]byte, er
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s: %s", where, resp.Status)
 	}
-	text, err := io.ReadAll(io.LimitReader(resp.Body, maxWords))
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxAdminResponse))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", where, err)
 	}

@@ -16,7 +16,7 @@ import (
 // ErrClientsUnavailable means that no server lists its clients.
 var ErrClientsUnavailable = errors.New("the servers do not tell the addresses of their clients")
 
-const clientsWait = 2 * time.Second // limit for each server
+const clientsTimeout = 2 * time.Second // limit for each server
 
 // Client is one connection to a server.
 type Client struct {
@@ -40,7 +40,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 	listed := false
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	ctx, cancel := context.WithTimeout(ctx, clientsWait)
+	ctx, cancel := context.WithTimeout(ctx, clientsTimeout)
 	defer cancel()
 	for _, server := range c.cfg.Servers {
 		wg.Go(func() {

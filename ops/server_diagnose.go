@@ -19,39 +19,39 @@ var ErrNoQuorum = errors.New("it runs but serves no requests: it has not found a
 
 // Other reasons why a server fails to open a session.
 var (
-	errNoAnswer = errors.New("no answer to the connection")
-	errMute     = errors.New("it accepts the connection and does not answer")
-	errClosed   = errors.New("it closed the connection before it opened a session")
-	errBehind   = errtext.New(errClosed, "it lacks transactions that this client has seen: it lags behind, or has lost its data")
-	errLimit    = errors.New("it closes every connection at once: its limit maxClientCnxns may be reached, or a proxy has no server behind it")
+	errNoAnswer        = errors.New("no answer to the connection")
+	errUnresponsive    = errors.New("it accepts the connection and does not answer")
+	errClosedByServer  = errors.New("it closed the connection before it opened a session")
+	errBehind          = errtext.New(errClosedByServer, "it lacks transactions that this client has seen: it lags behind, or has lost its data")
+	errConnectionLimit = errors.New("it closes every connection at once: its limit maxClientCnxns may be reached, or a proxy has no server behind it")
 )
 
 const (
 	// tlsAlert is the start of a TLS alert.
 	tlsAlert = 0x1503
 	// diagnosisTimeout limits each diagnostic probe of a server.
-	diagnosisTime = time.Second
-	maxWord       = 4 << 10 // maximum length of the answer to a four-letter word, in bytes
+	diagnosisTimeout = time.Second
+	maxSrvrResponse  = 4 << 10 // maximum length of the answer to a four-letter word, in bytes
 )
 
-// whyClosed finds the reason why a server has closed the connection instead of opening a session. Apache
+// diagnoseClose finds the reason why a server has closed the connection instead of opening a session. Apache
 // ZooKeeper does that in several cases without a message.
-func (f *serverSearch) whyClosed(a *attempt) error {
-	if known := a.knownClose(); !a.mayDiagnose && (known != nil || f.existing) {
-		return cmp.Or(known, errClosed) // skip the probes, each of which needs a new connection
+func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
+	if known := a.previousCloseReason(); !a.mayDiagnose && (known != nil || f.resuming) {
+		return cmp.Or(known, errClosedByServer) // skip the probes, each of which needs a new connection
 	}
 	secure := a.credentials.tls
-	text := srvr(f.ctx, a.server, a.addr, secure)
-	if text == "" && !f.existing { // for an existing session, the port is known to work
+	text := querySrvr(f.ctx, a.server, a.addr, secure)
+	if text == "" && !f.resuming { // for an existing session, the port is known to work
 		if secure == nil && speaksTLS(f.ctx, a.addr) {
 			return ErrNeedsTLS
 		}
 		// A server that stops or restarts closes its connections too, but then refuses or answers the next one.
-		ctx, cancel := context.WithTimeout(f.ctx, diagnosisTime)
+		ctx, cancel := context.WithTimeout(f.ctx, diagnosisTimeout)
 		defer cancel()
 		var err error
-		if text, err = askWord(ctx, a.server, a.addr, secure, "srvr", maxWord); text == "" && !tcp.IsRefused(err) {
-			return errLimit
+		if text, err = sendFourLetterWord(ctx, a.server, a.addr, secure, "srvr", maxSrvrResponse); text == "" && !tcp.IsRefused(err) {
+			return errConnectionLimit
 		}
 	}
 	switch {
@@ -62,7 +62,7 @@ func (f *serverSearch) whyClosed(a *attempt) error {
 	case isBehind(text, f.s.c.Seen()):
 		return errBehind
 	}
-	return errClosed
+	return errClosedByServer
 }
 
 // isBehind reports whether the zxid in a srvr response is lower than seen.
@@ -73,9 +73,9 @@ func isBehind(srvr string, seen int64) bool {
 	return complete && err == nil && zxid < seen
 }
 
-// knownClose returns the reason why the server closed the connection of the previous attempt, or nil.
-func (a *attempt) knownClose() error {
-	for _, known := range []error{errReadOnlyServer, ErrNoQuorum, ErrNeedsTLS, errBehind, errClosed, errLimit} {
+// previousCloseReason returns the reason why the server closed the connection of the previous attempt, or nil.
+func (a *connectAttempt) previousCloseReason() error {
+	for _, known := range []error{errReadOnlyServer, ErrNoQuorum, ErrNeedsTLS, errBehind, errClosedByServer, errConnectionLimit} {
 		if errors.Is(a.previousErr, known) {
 			return known
 		}
@@ -85,10 +85,10 @@ func (a *attempt) knownClose() error {
 
 // querySrvr sends the four-letter word srvr, which is always allowed. It returns the response, or "" on
 // failure.
-func srvr(ctx context.Context, server, addr string, secure *TLS) string {
-	ctx, cancel := context.WithTimeout(ctx, diagnosisTime)
+func querySrvr(ctx context.Context, server, addr string, secure *TLS) string {
+	ctx, cancel := context.WithTimeout(ctx, diagnosisTimeout)
 	defer cancel()
-	text, _ := askWord(ctx, server, addr, secure, "srvr", maxWord) // an incomplete answer is enough
+	text, _ := sendFourLetterWord(ctx, server, addr, secure, "srvr", maxSrvrResponse) // an incomplete answer is enough
 	return text
 }
 
@@ -96,9 +96,9 @@ func srvr(ctx context.Context, server, addr string, secure *TLS) string {
 // a plaintext server closes the connection immediately, whereas Java can take seconds for its first
 // handshake.
 func speaksTLS(ctx context.Context, addr string) bool {
-	ctx, cancel := context.WithTimeout(ctx, diagnosisTime)
+	ctx, cancel := context.WithTimeout(ctx, diagnosisTimeout)
 	defer cancel()
-	conn, err := open(ctx, addr)
+	conn, err := dialTCP(ctx, addr)
 	if err != nil {
 		return false
 	}

@@ -38,7 +38,7 @@ const (
 	kindUnknown serverKind = iota
 	kindZooKeeper34
 	kindZooKeeper // 3.5 or later
-	kindKeeper
+	kindClickHouseKeeper
 )
 
 // serverFeatures records which operations the session's servers support.
@@ -46,30 +46,30 @@ const (
 // Simply trying an operation is not always safe. ZooKeeper 3.4.5 never replies to an unknown operation, and
 // ClickHouse Keeper closes the connection, which loses the session. These two are therefore detected in
 // advance. Later ZooKeeper releases reply with an error.
-type abilities struct {
+type serverFeatures struct {
 	probing chan struct{} // semaphore held while the server kind is being detected
 
 	mu   sync.Mutex
 	kind serverKind
-	ops  map[wire.Op]*ability // for each operation in addedIn
+	ops  map[wire.Op]*opSupport // for each operation in addedIn
 }
 
 // opSupport tracks whether the servers support one operation.
-type ability struct {
+type opSupport struct {
 	unsupportedErr  error // if set, returned instead of sending the operation
 	answered        bool
 	lostConnections int // connections lost while the operation was in flight
-	lastCut         *zkTransport
+	lastLostConn    *zkTransport
 }
 
 // unsupportedAfterDisconnects is the number of connection losses after which an operation that has never been
 // answered is considered unsupported.
-const cutsOfUnknownOp = 3
+const unsupportedAfterDisconnects = 3
 
-func newAbilities() *abilities {
-	a := &abilities{probing: make(chan struct{}, 1), ops: make(map[wire.Op]*ability)}
+func newServerFeatures() *serverFeatures {
+	a := &serverFeatures{probing: make(chan struct{}, 1), ops: make(map[wire.Op]*opSupport)}
 	for op := range addedIn {
-		a.ops[op] = &ability{}
+		a.ops[op] = &opSupport{}
 	}
 	return a
 }
@@ -80,16 +80,16 @@ var lastReplaced atomic.Pointer[Conn]
 // inherit copies the feature state from lastReplaced if that session used the same servers. On servers that
 // cannot resume sessions, every connection loss also loses the session, so no single session would reach
 // unsupportedAfterDisconnects.
-func (a *abilities) inherit(servers []string) {
+func (a *serverFeatures) inherit(servers []string) {
 	last := lastReplaced.Load()
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
 		return
 	}
 	for op := range addedIn {
-		last.can.mu.Lock()
-		known := *last.can.ops[op]
-		last.can.mu.Unlock()
-		known.lastCut = nil
+		last.features.mu.Lock()
+		known := *last.features.ops[op]
+		last.features.mu.Unlock()
+		known.lastLostConn = nil
 		a.mu.Lock()
 		*a.ops[op] = known
 		a.mu.Unlock()
@@ -117,45 +117,45 @@ func (c *Conn) require(ctx context.Context, op wire.Op) error {
 	if _, err := c.serverKind(ctx); err != nil {
 		return err
 	}
-	c.can.mu.Lock()
-	defer c.can.mu.Unlock()
-	return c.can.ops[op].unsupportedErr
+	c.features.mu.Lock()
+	defer c.features.mu.Unlock()
+	return c.features.ops[op].unsupportedErr
 }
 
 // serverKind returns the kind of the servers. The first call costs a round trip.
 func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
-	if kind := c.can.knownKind(); kind != kindUnknown {
+	if kind := c.features.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
 	select {
-	case c.can.probing <- struct{}{}:
-		defer func() { <-c.can.probing }()
+	case c.features.probing <- struct{}{}:
+		defer func() { <-c.features.probing }()
 	case <-ctx.Done():
 		return kindUnknown, ctx.Err()
 	}
-	if kind := c.can.knownKind(); kind != kindUnknown {
+	if kind := c.features.knownKind(); kind != kindUnknown {
 		return kind, nil
 	}
-	c.can.inherit(c.cfg.Servers)
-	err := c.repeat(ctx, func(s *zkTransport) error { return c.can.probe(ctx, s) })
-	return c.can.knownKind(), err
+	c.features.inherit(c.cfg.Servers)
+	err := c.withRetry(ctx, func(s *zkTransport) error { return c.features.probe(ctx, s) })
+	return c.features.knownKind(), err
 }
 
-func (a *abilities) knownKind() serverKind {
+func (a *serverFeatures) knownKind() serverKind {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.kind
 }
 
 // probe detects the server kind from its built-in znodes. A four-letter word would need another connection.
-func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
+func (a *serverFeatures) probe(ctx context.Context, s *zkTransport) error {
 	read := func(op wire.Op, path string) request {
 		return request{op: op, path: path, body: &wire.PathWatchRequest{Path: path}}
 	}
 	calls := s.send(ctx, read(wire.OpExists, keeperVersion), read(wire.OpExists, ensembleConfig))
 	_, noKeeper := calls[0].receive(ctx)
 	_, noConfig := calls[1].receive(ctx)
-	if err := cmp.Or(unlessAboutZnode(noKeeper), unlessAboutZnode(noConfig)); err != nil {
+	if err := cmp.Or(ignoreZnodeError(noKeeper), ignoreZnodeError(noConfig)); err != nil {
 		return err
 	}
 	var flags wire.GetDataResponse
@@ -164,7 +164,7 @@ func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
 		if err == nil {
 			err = decode(body, &flags)
 		}
-		if err := unlessAboutZnode(err); err != nil {
+		if err := ignoreZnodeError(err); err != nil {
 			return err
 		}
 	}
@@ -172,7 +172,7 @@ func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
 	defer a.mu.Unlock()
 	switch {
 	case noKeeper == nil:
-		a.kind = kindKeeper
+		a.kind = kindClickHouseKeeper
 		a.limitToKeeper(flags.Data)
 	case errors.Is(noConfig, ErrNoNode):
 		a.kind = kindZooKeeper34
@@ -183,8 +183,8 @@ func (a *abilities) probe(ctx context.Context, s *zkTransport) error {
 	return nil
 }
 
-func unlessAboutZnode(err error) error {
-	if aboutZnode(err) {
+func ignoreZnodeError(err error) error {
+	if isZnodeError(err) {
 		return nil
 	}
 	return err
@@ -192,7 +192,7 @@ func unlessAboutZnode(err error) error {
 
 // limitToKeeper restricts the session to the operations of ZooKeeper 3.4, plus multiRead if ClickHouse
 // Keeper's feature flags include it. Reconfig stays enabled because it has no fallback.
-func (a *abilities) limitToKeeper(flags []byte) {
+func (a *serverFeatures) limitToKeeper(flags []byte) {
 	multiRead := len(flags) > 0 && flags[0]&keeperMultiRead != 0
 	for op, known := range a.ops {
 		if op != wire.OpReconfig && (op != wire.OpMultiRead || !multiRead) {
@@ -203,7 +203,7 @@ func (a *abilities) limitToKeeper(flags []byte) {
 
 // limitToBefore marks the operations added in release 3.minor or later as unsupported, unless they have been
 // answered before.
-func (a *abilities) limitToBefore(minor int) {
+func (a *serverFeatures) limitToBefore(minor int) {
 	for op, known := range a.ops {
 		if addedIn[op] >= minor && !known.answered {
 			known.unsupportedErr = fmt.Errorf("%w: %v needs ZooKeeper 3.%d or later", ErrUnsupported, op, addedIn[op])
@@ -212,7 +212,7 @@ func (a *abilities) limitToBefore(minor int) {
 }
 
 // recordOpSupport updates the known server features from the outcome of a call.
-func (k *call) recordAbility(out outcome) {
+func (k *call) recordOpSupport(out outcome) {
 	op := k.newestOp()
 	if addedIn[op] == 0 {
 		return
@@ -221,10 +221,10 @@ func (k *call) recordAbility(out outcome) {
 	// disabled.
 	refused := out.code == wire.CodeUnimplemented && addedIn[op] > 5
 	if refused {
-		k.s.refusedOp.Store(true)
+		k.s.hitUnsupportedOp.Store(true)
 		defer k.s.closeWithError() // the server is about to hang up, which would leave a later write's outcome unknown
 	}
-	a := k.s.c.can
+	a := k.s.c.features
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch known := a.ops[op]; {
@@ -233,10 +233,10 @@ func (k *call) recordAbility(out outcome) {
 		a.limitToBefore(addedIn[op])
 	case out.err == nil:
 		known.answered = true
-	case errors.Is(out.err, errCut) && !known.answered && known.lastCut != k.s:
-		known.lastCut = k.s
+	case errors.Is(out.err, errDisconnected) && !known.answered && known.lastLostConn != k.s:
+		known.lastLostConn = k.s
 		known.lostConnections++
-		if known.lostConnections == cutsOfUnknownOp {
+		if known.lostConnections == unsupportedAfterDisconnects {
 			known.unsupportedErr = fmt.Errorf("%w: it closes the connection at %v", ErrUnsupported, op)
 		}
 	}
@@ -251,10 +251,10 @@ func (c *Conn) EnsembleConfig(ctx context.Context) ([]byte, Stat, error) {
 		return nil, Stat{}, wrapError("config", "", err)
 	case kind == kindZooKeeper34:
 		return nil, Stat{}, wrapError("config", "", errtext.New(ErrUnsupported, "the list of members needs ZooKeeper 3.5 or later"))
-	case kind == kindKeeper:
+	case kind == kindClickHouseKeeper:
 		path = keeperConfig
 	}
 	var r wire.GetDataResponse
-	err := c.ask(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: path}, &r)
+	err := c.doAndDecode(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: path}, &r)
 	return r.Data, statOf(&r.Stat), err
 }

@@ -12,14 +12,14 @@ import (
 
 // maxAdminResponse is the maximum size in bytes of an HTTP page or a four-letter word response. The output of
 // cons takes a few hundred bytes per client.
-const maxWords = 64 << 20
+const maxAdminResponse = 64 << 20
 
 // ErrWordNotAllowed means that the configuration of a server does not allow a four-letter word.
 var ErrWordNotAllowed = errors.New("4lw.commands.whitelist does not allow it")
 
 // errEmptyResponse reports an empty response. ClickHouse Keeper sends one for a disallowed word, and
 // ZooKeeper for an unknown word.
-var errNoText = errtext.New(ErrWordNotAllowed, "the server gave no answer: it does not know or allow this word")
+var errEmptyResponse = errtext.New(ErrWordNotAllowed, "the server gave no answer: it does not know or allow this word")
 
 // Parts of the responses with which servers reject a four-letter word.
 const (
@@ -31,24 +31,24 @@ const (
 // [ErrNoQuorum] if the server answers that. After other errors, it also returns the part of the answer that
 // was read.
 func FourLetterWord(ctx context.Context, server string, secure *TLS, word string) (string, error) {
-	secure = renewalOf(secure, nil).read(nil).tls
-	text, err := askWord(ctx, server, server, secure, word, maxWords)
+	secure = reloaderFor(secure, nil).read(nil).tls
+	text, err := sendFourLetterWord(ctx, server, server, secure, word, maxAdminResponse)
 	switch {
 	case strings.Contains(text, notServing):
 		return "", ErrNoQuorum
 	case strings.Contains(text, notAllowed):
 		return "", ErrWordNotAllowed
 	case err == nil && text == "" && word != "srvr" && word != "hash": // srvr is always allowed, and hash may have no lines
-		return "", errNoText
+		return "", errEmptyResponse
 	case err != nil && text == "":
 		err = cmp.Or(secure.tlsError(ctx, server, err), err)
 	}
 	return text, err
 }
 
-// askWord sends a word to an address of a server, and reads at most limit bytes of the answer.
-func askWord(ctx context.Context, server, addr string, secure *TLS, word string, limit int64) (string, error) {
-	conn, err := open(ctx, addr)
+// sendFourLetterWord sends a word to an address of a server, and reads at most limit bytes of the answer.
+func sendFourLetterWord(ctx context.Context, server, addr string, secure *TLS, word string, limit int64) (string, error) {
+	conn, err := dialTCP(ctx, addr)
 	if err != nil {
 		return "", err
 	}
@@ -64,7 +64,7 @@ func askWord(ctx context.Context, server, addr string, secure *TLS, word string,
 	}
 	text, err := io.ReadAll(io.LimitReader(conn, limit))
 	if err != nil && ctx.Err() != nil {
-		err = errMute
+		err = errUnresponsive
 	}
 	return string(text), err
 }

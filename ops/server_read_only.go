@@ -30,9 +30,9 @@ func (c *Conn) onReadOnlyServer() bool {
 // left with stale data.
 func (c *Conn) awaitQuorum() {
 	for await.Pause(c.ctx, diagnosisInterval) {
-		secure := c.renewal.read(nil).tls
+		secure := c.reloader.read(nil).tls
 		for _, server := range c.cfg.Servers {
-			if text := srvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyMode) {
+			if text := querySrvr(c.ctx, server, server, secure); strings.Contains(text, "Mode: ") && !strings.Contains(text, readOnlyMode) {
 				c.markEnded(errReadOnlySession)
 				return
 			}

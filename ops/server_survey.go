@@ -13,7 +13,7 @@ import (
 //
 // Most programs want [Conn.Exists].
 func (r *Recipe) Survey(ctx context.Context, paths ...string) (missing []string) {
-	if r.can.knownKind() != kindUnknown {
+	if r.features.knownKind() != kindUnknown {
 		return nil
 	}
 	var probe sync.WaitGroup

@@ -27,7 +27,7 @@ func checkSession(resp wire.ConnectResponse, id int64) error {
 }
 
 // adopt installs the connection of a successful attempt as the session's live connection.
-func (s *zkTransport) adopt(a *attempt) error {
+func (s *zkTransport) adopt(a *connectAttempt) error {
 	c := s.c
 	if err := checkSession(a.resp, c.SessionID()); err != nil {
 		if errors.Is(err, errReplaced) {
@@ -41,7 +41,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 		return err
 	}
 	timeout := time.Duration(a.resp.Timeout) * time.Millisecond
-	c.renewal.accept(a.credentials)
+	c.reloader.accept(a.credentials)
 	c.mu.Lock()
 	c.credentials = a.credentials
 	c.mu.Unlock()
@@ -59,7 +59,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 		return c.err
 	}
 	c.confirmed.Connect(a.requestSentAt, timeout)
-	s.head = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
+	s.unread = append(binary.BigEndian.AppendUint32(nil, uint32(len(a.frame))), a.frame...)
 	s.mu.Lock()
 	s.inner = a.conn
 	s.br = bufio.NewReaderSize(deadlineReader{a.conn, a.br, silenceLimit(timeout)}, 64<<10)
@@ -71,7 +71,7 @@ func (s *zkTransport) adopt(a *attempt) error {
 	}
 	c.next = slices.Index(c.cfg.Servers, a.server) + 1
 	c.fatalErr = nil
-	s.pingLater(MonotonicNow() - a.requestSentAt)
+	s.schedulePing(MonotonicNow() - a.requestSentAt)
 	clear(c.serverErrs)
 	close(c.changed)
 	c.changed = make(chan struct{})

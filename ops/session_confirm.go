@@ -14,7 +14,7 @@ import (
 // confirmations tracks how much of the session timeout may have elapsed on the servers.
 type confirmations struct {
 	leasetime.Ledger
-	asked atomic.Pointer[zkTransport] // the connection on which findObservers last succeeded
+	observersCheckedOn atomic.Pointer[zkTransport] // the connection on which findObservers last succeeded
 }
 
 // Elapsed returns an upper bound on how much of the session timeout has elapsed on the servers. The session
@@ -29,7 +29,7 @@ func (c *Conn) Elapsed() time.Duration { return MonotonicNow() - c.confirmed.Sin
 // confirmed every eighth of its timeout stays below the threshold.
 //
 // Most programs should use package recipes/lease instead.
-func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Doubt() }
+func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().SuspectAfter() }
 
 // Steady reports whether the session has its full safety margin: [Conn.Elapsed] is as low as is normal for a
 // lock holder on healthy servers, and will stay low if [Conn.Confirm] is called on schedule.
@@ -51,7 +51,7 @@ func (c *Conn) ConfirmIn() time.Duration {
 //
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
-	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).Report() { // below that, observers make no difference
+	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() { // below that, observers make no difference
 		c.findObservers(ctx)
 	}
 	checks := make([]wire.MultiOp, len(nodes))
@@ -68,11 +68,11 @@ func (c *Conn) findObservers(ctx context.Context) {
 	c.mu.Lock()
 	live := c.live
 	c.mu.Unlock()
-	if live == nil || c.confirmed.asked.Load() == live {
+	if live == nil || c.confirmed.observersCheckedOn.Load() == live {
 		return
 	}
 	var r wire.GetDataResponse
-	err := c.ask(ctx, "get", wire.OpGetData, ensembleConfig, &wire.PathWatchRequest{Path: ensembleConfig}, &r)
+	err := c.doAndDecode(ctx, "get", wire.OpGetData, ensembleConfig, &wire.PathWatchRequest{Path: ensembleConfig}, &r)
 	found := true
 	switch {
 	case errors.Is(err, ErrNoNode), err == nil && !strings.Contains(string(r.Data), ":observer"):
@@ -81,5 +81,5 @@ func (c *Conn) findObservers(ctx context.Context) {
 		return // no answer: the next call asks again
 	}
 	c.confirmed.SetObservers(found)
-	c.confirmed.asked.Store(live)
+	c.confirmed.observersCheckedOn.Store(live)
 }

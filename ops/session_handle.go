@@ -30,7 +30,7 @@ type SessionHandle struct {
 
 // SessionHandle returns the handle of this session.
 func (c *Conn) SessionHandle() SessionHandle {
-	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.renewal.lastAccepted().tls}
+	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.reloader.lastAccepted().tls}
 	for _, id := range c.auth() {
 		if id.isSASL() {
 			t.SASL = append(t.SASL, id)
@@ -48,7 +48,7 @@ func (c *Conn) SessionHandle() SessionHandle {
 // until ctx is done. End takes over the session, so the original owner must no longer be using it.
 func (t SessionHandle) End(ctx context.Context) error {
 	login := kerberos.Restore(t.Kerberos)
-	files := renewalOf(t.TLS, slices.Concat(t.SASL, t.Auth))
+	files := reloaderFor(t.TLS, slices.Concat(t.SASL, t.Auth))
 	err := Retry(ctx, func(err error) bool { return !errors.Is(err, errNotResumed) }, func() error {
 		err := errors.New("no servers specified")
 		for _, server := range t.Servers {
@@ -93,7 +93,7 @@ const endTimeout = 2 * time.Second
 func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endTimeout)
 	defer cancel()
-	tcp, err := open(ctx, server)
+	tcp, err := dialTCP(ctx, server)
 	if err != nil {
 		return err
 	}
@@ -107,10 +107,10 @@ func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos
 		}
 	}
 	hello := wire.ConnectRequest{Timeout: int32(t.Timeout.Milliseconds()), SessionID: t.Session, Password: t.Password}
-	a := &attempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
+	a := &connectAttempt{server: server, addr: tcp.RemoteAddr().String(), conn: nc, br: bufio.NewReader(nc)}
 	_ = a.fetchTicket(ctx, login, endTimeout/2) // most servers allow closing a session without a login
 	if err := a.handshake(&hello, t.SASL); isClosed(err) {
-		return errClosed
+		return errClosedByServer
 	} else if err != nil {
 		return cmp.Or(t.TLS.tlsError(ctx, a.addr, err), err)
 	}

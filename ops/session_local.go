@@ -15,7 +15,7 @@ var errLocalSession = errtext.New(wire.CodeEphemeralOnLocalSession,
 // Apache ZooKeeper answers an ephemeral create inside a transaction with "session expired"; only a plain
 // create returns the real error. The probe sent here never creates anything, because its parent does not
 // exist.
-func (s *zkTransport) refusesEphemerals() bool {
+func (s *zkTransport) rejectsEphemerals() bool {
 	ctx, cancel := context.WithTimeout(s.c.ctx, s.c.cfg.ConnectTimeout)
 	defer cancel()
 	create := wire.CreateRequest{Path: ensembleConfig + "/none/none", ACL: wire.WorldACL(), Flags: wire.FlagEphemeral}

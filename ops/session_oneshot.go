@@ -8,7 +8,7 @@ import (
 
 // oneShotState is the state of a one-shot session; see [session.OneShot]. The Conn outlives such a session:
 // the next request, such as a retry after a lost reply, opens a new one. The fields are guarded by Conn.mu.
-type disposal struct {
+type oneShotState struct {
 	allowed  bool          // a request has been sent with a one-shot context
 	done     bool          // the first session is over; the second will not be replaced
 	closedOn *zkTransport  // connection that has pipelined closeSession and accepts no more requests
@@ -19,13 +19,13 @@ type disposal struct {
 // reply, because Apache ZooKeeper 3.8 logs a stack trace for each client that hangs up earlier. The close is
 // never pipelined after a write: a server may throttle the write but execute the close, releasing a lock that
 // the retry needs.
-func (c *Conn) closesBehind(ctx context.Context, requests []request) bool {
+func (c *Conn) shouldPipelineClose(ctx context.Context, requests []request) bool {
 	if !session.IsLastRead(ctx) || len(requests) != 1 || isWriteOp(requests[0].op) {
 		return false
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.disposal.closedOn == nil && !c.disposal.done
+	return c.oneShot.closedOn == nil && !c.oneShot.done
 }
 
 // forgetSession discards a one-shot session, so that the Conn can open a new one. It returns false if the
@@ -33,10 +33,10 @@ func (c *Conn) closesBehind(ctx context.Context, requests []request) bool {
 func (c *Conn) forgetSession() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.disposal.allowed || c.disposal.done {
+	if !c.oneShot.allowed || c.oneShot.done {
 		return false
 	}
-	c.disposal.done, c.disposal.wanted = true, make(chan struct{})
+	c.oneShot.done, c.oneShot.wanted = true, make(chan struct{})
 	c.session.SessionID, c.session.Password = 0, make([]byte, len(c.session.Password))
 	close(c.changed)
 	c.changed = make(chan struct{})
@@ -46,11 +46,11 @@ func (c *Conn) forgetSession() bool {
 // usableTransport returns the connection to send requests on, or nil. After forgetSession, it triggers the
 // opening of a new session. The caller must hold c.mu.
 func (c *Conn) usableTransport() *zkTransport {
-	if c.disposal.wanted != nil {
-		close(c.disposal.wanted)
-		c.disposal.wanted = nil
+	if c.oneShot.wanted != nil {
+		close(c.oneShot.wanted)
+		c.oneShot.wanted = nil
 	}
-	if c.live == c.disposal.closedOn {
+	if c.live == c.oneShot.closedOn {
 		return nil
 	}
 	return c.live
@@ -59,7 +59,7 @@ func (c *Conn) usableTransport() *zkTransport {
 // awaitDemand waits after forgetSession until a request needs a new session. It returns false if the Conn ends first.
 func (c *Conn) awaitDemand() bool {
 	c.mu.Lock()
-	wanted := c.disposal.wanted
+	wanted := c.oneShot.wanted
 	c.mu.Unlock()
 	if wanted == nil {
 		return true
@@ -75,7 +75,7 @@ func (c *Conn) awaitDemand() bool {
 // awaitEarlyClose reports whether a closeSession request was pipelined on s, and if so waits for the reply.
 func (c *Conn) awaitEarlyClose(ctx context.Context, s *zkTransport) bool {
 	c.mu.Lock()
-	sent, pending, changed := c.disposal.closedOn == s, c.live == s, c.changed
+	sent, pending, changed := c.oneShot.closedOn == s, c.live == s, c.changed
 	c.mu.Unlock()
 	if sent && pending {
 		select {

@@ -14,7 +14,7 @@ func TestLastReadThatWasNotSentIsRepeated(t *testing.T) {
 	t.Parallel()
 	c := clustertest.Dial(t, clustertest.Start(t, 1))
 	ops.FailWrites(c)
-	if _, _, err := c.Get(session.LastRead(session.Disposable(session.OwnedByProgram(t.Context()))), "/"); err != nil {
+	if _, _, err := c.Get(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/"); err != nil {
 		t.Error(err)
 	}
 }
@@ -28,7 +28,7 @@ func TestSessionOutlivesItsWriteUnderAnyContext(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.Refuse(wire.OpSetData, wire.CodeThrottled)
-	if _, err := c.Set(session.LastRead(session.Disposable(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any); err != nil {
+	if _, err := c.Set(session.LastRead(session.OneShot(session.OwnedByProgram(t.Context()))), "/own", nil, ops.Any); err != nil {
 		t.Error(err)
 	}
 }

@@ -11,11 +11,11 @@ import (
 //
 // Leases are computed from answered requests, and go-zookeeper's pings are too infrequent for that. An idle
 // client would need many seconds, rather than a single write, to become [Conn.Steady].
-func (s *zkTransport) pingLater(elapsed time.Duration) {
+func (s *zkTransport) schedulePing(elapsed time.Duration) {
 	interval := s.c.confirmed.Budget().Heartbeat() - elapsed
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over {
+	if s.closed {
 		return
 	}
 	s.pinger = time.AfterFunc(interval, func() {
@@ -24,7 +24,7 @@ func (s *zkTransport) pingLater(elapsed time.Duration) {
 			return
 		}
 		_, _ = s.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // the reader notices a failure
-		s.pingLater(0)
+		s.schedulePing(0)
 	})
 }
 
@@ -56,7 +56,7 @@ func (s *zkTransport) pingAnswered() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.pings) > 0 {
-		s.c.confirmed.Hear(s.pings[0])
+		s.c.confirmed.RecordReply(s.pings[0])
 		s.pings = s.pings[1:]
 	}
 }

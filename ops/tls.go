@@ -118,7 +118,7 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 // ServerCertificates returns the certificate chain that a server presents, and the members of t.Roots that
 // signed the last certificate in the chain.
 func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roots []*x509.Certificate, err error) {
-	conn, err := open(ctx, server)
+	conn, err := dialTCP(ctx, server)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -188,19 +188,19 @@ func (t *TLS) tlsError(ctx context.Context, addr string, err error) error {
 	switch {
 	case t == nil:
 		return nil
-	case errors.Is(err, ErrCertificate), errors.Is(err, errTLSLimits):
+	case errors.Is(err, ErrCertificate), errors.Is(err, errTLSNegotiation):
 		return err
 	case plain:
 		return ErrNoTLS
-	case isNet && refused.Op == "remote error" && t.refusesLimits(refused.Err):
-		return fmt.Errorf("%w (%w)", errTLSLimits, refused.Err)
+	case isNet && refused.Op == "remote error" && t.isNegotiationAlert(refused.Err):
+		return fmt.Errorf("%w (%w)", errTLSNegotiation, refused.Err)
 	case isNet && refused.Op == "remote error" && t.Certificate == nil:
 		return fmt.Errorf("%w: the server asks for one of the client (%w)", ErrCertificate, refused.Err)
 	case isNet && refused.Op == "remote error":
 		return fmt.Errorf("%w: %w", errClientCertificate, refused.Err)
 	case !isClosed(err):
 		return nil
-	case srvr(ctx, "", addr, nil) != "":
+	case querySrvr(ctx, "", addr, nil) != "":
 		return ErrNoTLS
 	}
 	return errHandshake

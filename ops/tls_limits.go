@@ -7,13 +7,13 @@ import (
 	"slices"
 )
 
-var errTLSLimits = errors.New("client and server do not agree on a TLS version and cipher suite")
+var errTLSNegotiation = errors.New("client and server do not agree on a TLS version and cipher suite")
 
 // restrict restricts a handshake to the allowed versions and cipher suites.
 func (t *TLS) restrict(cfg *tls.Config) error {
 	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allows(v) })
 	if len(versions) == 0 {
-		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSLimits)
+		return fmt.Errorf("%w: no allowed suite belongs to an allowed version", errTLSNegotiation)
 	}
 	cfg.MinVersion = slices.Min(versions)
 	cfg.MaxVersion = slices.Max(versions)
@@ -46,12 +46,12 @@ func (t *TLS) checkCipher(id uint16) error {
 	if t.allowsCipher(id) {
 		return nil
 	}
-	return fmt.Errorf("%w: the server chose %s; allow that suite, or only TLSv1.2", errTLSLimits, tls.CipherSuiteName(id))
+	return fmt.Errorf("%w: the server chose %s; allow that suite, or only TLSv1.2", errTLSNegotiation, tls.CipherSuiteName(id))
 }
 
 // isNegotiationAlert reports whether a server's alert may be a rejection of the offered versions or cipher
 // suites. It compares strings because crypto/tls does not export the type of received alerts.
-func (t *TLS) refusesLimits(alert error) bool {
+func (t *TLS) isNegotiationAlert(alert error) bool {
 	const handshakeFailure, protocolVersion = tls.AlertError(40), tls.AlertError(70)
 	return alert.Error() == protocolVersion.Error() || (len(t.Ciphers) > 0 && alert.Error() == handshakeFailure.Error())
 }

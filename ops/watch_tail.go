@@ -36,16 +36,16 @@ type Tail struct {
 	s          *zkTransport
 	paths      []string
 	recursive  bool
-	stays      bool
+	persistent bool
 	ended      chan struct{} // closed by Close, or when the connection is lost
 	hasNotices chan struct{} // holds a token when there are notices
 
-	mu      sync.Mutex
-	notices []Notice
-	index   map[string]int // position in notices, by path
-	flooded bool
-	closed  *Mark       // value of Seen when Close was called
-	detach  func() bool // stops the context from calling Close
+	mu         sync.Mutex
+	notices    []Notice
+	index      map[string]int // position in notices, by path
+	overflowed bool
+	closed     *Mark       // value of Seen when Close was called
+	detach     func() bool // stops the context from calling Close
 }
 
 // Tail watches the znodes at paths and their child lists or, if recursive is set, their whole subtrees. The
@@ -64,7 +64,7 @@ func (c *Conn) Tail(ctx context.Context, paths []string, recursive bool) (*Tail,
 		}
 	}
 	var t *Tail
-	err := c.repeat(ctx, func(s *zkTransport) error {
+	err := c.withRetry(ctx, func(s *zkTransport) error {
 		t = &Tail{
 			c: c, s: s, paths: paths, recursive: recursive,
 			ended: make(chan struct{}), hasNotices: make(chan struct{}, 1), index: make(map[string]int),
@@ -116,21 +116,21 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 		body := &wire.AddWatchRequest{Path: addChroot(t.c.cfg.Chroot, p), Mode: mode}
 		_, err := t.s.roundTrip(ctx, request{op: wire.OpAddWatch, path: p, body: body})
 		switch {
-		case t.s.refusedOp.Load():
-			return errCut
+		case t.s.hitUnsupportedOp.Load():
+			return errDisconnected
 		case errors.Is(err, ErrUnsupported):
 			return nil
 		case err != nil:
 			return err
 		}
 	}
-	t.stays = true
+	t.persistent = true
 	return nil
 }
 
 // Stays reports whether the Tail uses persistent watches. If so, new znodes are reported without the caller
 // having to reread child lists.
-func (t *Tail) Stays() bool { return t.stays }
+func (t *Tail) Stays() bool { return t.persistent }
 
 // Mark is a point in the history of the ensemble.
 type Mark struct {
@@ -178,7 +178,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 	seen := t.Seen() // read first, so that the mark covers no notice that arrives later
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.flooded {
+	if t.overflowed {
 		return nil, Mark{}, ErrMissed
 	}
 	all := t.notices
@@ -191,7 +191,7 @@ func (t *Tail) last() ([]Notice, Mark, error) {
 	seen := t.Seen()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.flooded || len(t.notices) > 0 {
+	if t.overflowed || len(t.notices) > 0 {
 		seen = Mark{}
 	}
 	return nil, seen, ErrMissed
@@ -234,7 +234,7 @@ func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 	switch {
 	case ok:
 	case len(t.notices) == maxNotices:
-		t.flooded = true
+		t.overflowed = true
 		t.notices = nil
 		t.index = nil
 	default:
@@ -242,11 +242,11 @@ func (t *Tail) addEvent(typ wire.EventType, path string, zxid int64) bool {
 		t.index[path] = i
 		t.notices = append(t.notices, Notice{Path: path})
 	}
-	if !t.flooded {
+	if !t.overflowed {
 		t.notices[i].add(typ, zxid)
 	}
 	t.wakeReader()
-	return !t.flooded
+	return !t.overflowed
 }
 
 func (n *Notice) add(typ wire.EventType, zxid int64) {
@@ -271,10 +271,10 @@ func covers(root, path string, recursive bool) bool {
 // Read reads znodes on the connection of the watch, and fails with [ErrMissed] if that is lost. On servers
 // without addWatch it sets a watch on each znode that it reads.
 func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, error) {
-	r := reader{c: t.c, pinned: t.s}
+	r := bulkReader{c: t.c, pinned: t.s}
 	return readPaced(ctx, paths, func(some []*Visit) error {
 		switch {
-		case !t.stays:
+		case !t.persistent:
 			return t.readAndWatch(ctx, some, want)
 		case t.recursive || !want.Children:
 			return r.read(ctx, some, want)
@@ -289,7 +289,7 @@ func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, er
 // znode. Only the Tail's root paths need that, because the creation of any other znode triggers its parent's
 // child watch.
 func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error {
-	r := reader{c: t.c, pinned: t.s, watch: true}
+	r := bulkReader{c: t.c, pinned: t.s, watch: true}
 	own := func(v *Visit) bool { return slices.Contains(t.paths, v.Path) }
 	if err := r.readEach(ctx, filter(all, own), wire.OpExists); err != nil {
 		return err
@@ -307,8 +307,8 @@ func (t *Tail) readAndWatch(ctx context.Context, all []*Visit, want Want) error 
 func (s *zkTransport) addTail(t *Tail) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over {
-		return errCut
+	if s.closed {
+		return errDisconnected
 	}
 	s.tails = append(s.tails, t)
 	return nil

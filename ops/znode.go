@@ -13,8 +13,8 @@ const Any int32 = -1
 // decoder decodes a reply.
 type decoder interface{ Decode(*wire.Decoder) }
 
-// ask sends a request about path and decodes the reply into r, if r is not nil.
-func (c *Conn) ask(ctx context.Context, name string, op wire.Op, path string, req wire.Record, r decoder) error {
+// doAndDecode sends a request about path and decodes the reply into r, if r is not nil.
+func (c *Conn) doAndDecode(ctx context.Context, name string, op wire.Op, path string, req wire.Record, r decoder) error {
 	body, err := c.do(ctx, request{op: op, path: path, body: req})
 	if err == nil && r != nil {
 		err = decode(body, r)
@@ -34,7 +34,7 @@ func (c *Conn) Get(ctx context.Context, path string) ([]byte, Stat, error) {
 		return nil, Stat{}, wrapError("get", path, err)
 	}
 	var r wire.GetDataResponse
-	err := c.ask(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
+	err := c.doAndDecode(ctx, "get", wire.OpGetData, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.Data, statOf(&r.Stat), err
 }
 
@@ -44,7 +44,7 @@ func (c *Conn) Set(ctx context.Context, path string, data []byte, version int32)
 		return Stat{}, wrapError("set", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "set", wire.OpSetData, path, &wire.SetDataRequest{Path: addChroot(c.cfg.Chroot, path), Data: data, Version: version}, &s)
+	err := c.doAndDecode(ctx, "set", wire.OpSetData, path, &wire.SetDataRequest{Path: addChroot(c.cfg.Chroot, path), Data: data, Version: version}, &s)
 	return statOf(&s), err
 }
 
@@ -53,7 +53,7 @@ func (c *Conn) Delete(ctx context.Context, path string, version int32) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("rm", path, err)
 	}
-	return c.ask(ctx, "rm", wire.OpDelete, path, &wire.DeleteRequest{Path: addChroot(c.cfg.Chroot, path), Version: version}, nil)
+	return c.doAndDecode(ctx, "rm", wire.OpDelete, path, &wire.DeleteRequest{Path: addChroot(c.cfg.Chroot, path), Version: version}, nil)
 }
 
 // Stat returns the Stat of a znode.
@@ -62,7 +62,7 @@ func (c *Conn) Stat(ctx context.Context, path string) (Stat, error) {
 		return Stat{}, wrapError("stat", path, err)
 	}
 	var s wire.Stat
-	err := c.ask(ctx, "stat", wire.OpExists, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &s)
+	err := c.doAndDecode(ctx, "stat", wire.OpExists, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &s)
 	return statOf(&s), err
 }
 
@@ -84,7 +84,7 @@ func (c *Conn) Children(ctx context.Context, path string) ([]string, Stat, error
 		return nil, Stat{}, wrapError("ls", path, err)
 	}
 	var r childrenAndStat
-	err := c.ask(ctx, "ls", wire.OpGetChildren2, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
+	err := c.doAndDecode(ctx, "ls", wire.OpGetChildren2, path, &wire.PathWatchRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.names, statOf(&r.stat), err
 }
 
@@ -104,5 +104,5 @@ func (c *Conn) Sync(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("sync", path, err)
 	}
-	return c.ask(ctx, "sync", wire.OpSync, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, nil)
+	return c.doAndDecode(ctx, "sync", wire.OpSync, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, nil)
 }

@@ -28,25 +28,25 @@ type CreateOptions struct {
 const maxTTL = (1<<40 - 1) * time.Millisecond
 
 // createModeError reports an invalid combination of CreateOptions. It matches [ErrBadArguments].
-type kindError string
+type createModeError string
 
-func (e kindError) Error() string { return string(e) }
+func (e createModeError) Error() string { return string(e) }
 
 // Is reports whether target is [ErrBadArguments].
-func (kindError) Is(target error) bool { return target == ErrBadArguments }
+func (createModeError) Is(target error) bool { return target == ErrBadArguments }
 
 // Check returns an error matching [ErrBadArguments] if ZooKeeper does not support this combination of
 // options.
 func (o CreateOptions) Check() error {
 	switch {
 	case o.TTL < 0:
-		return kindError("the time to live must not be negative")
+		return createModeError("the time to live must not be negative")
 	case o.TTL > maxTTL:
-		return kindError("the time to live must not exceed 12725 days")
+		return createModeError("the time to live must not exceed 12725 days")
 	case o.Container && (o.Ephemeral || o.Sequential || o.TTL > 0):
-		return kindError("a container cannot be ephemeral or sequential, or have a time to live")
+		return createModeError("a container cannot be ephemeral or sequential, or have a time to live")
 	case o.Ephemeral && o.TTL > 0:
-		return kindError("an ephemeral znode cannot have a time to live")
+		return createModeError("an ephemeral znode cannot have a time to live")
 	}
 	return nil
 }
@@ -109,10 +109,10 @@ func (c *Conn) Create(ctx context.Context, path string, data []byte, opts Create
 }
 
 // createOne sends a create as a plain request. The path of op and the result include the chroot.
-func (c *Conn) createOne(ctx context.Context, shown string, op wire.MultiOp) (string, error) {
-	s := submission{txn: []wire.MultiOp{op}, plainCreateOp: shown}
+func (c *Conn) createOne(ctx context.Context, displayPath string, op wire.MultiOp) (string, error) {
+	s := submission{txn: []wire.MultiOp{op}, plainCreatePath: displayPath}
 	if err := c.submit(ctx, &s); err != nil {
-		return "", wrapError("create", shown, err)
+		return "", wrapError("create", displayPath, err)
 	}
 	return s.results[0].Path, nil
 }

@@ -10,35 +10,35 @@ import (
 )
 
 // maxCreateAttempts limits the retries when other clients keep deleting the parents.
-const createTries = 20
+const maxCreateAttempts = 20
 
 // createWithParents creates a znode whose parent was missing. The path of op and the result include the chroot.
-func (c *Conn) createWithParents(ctx context.Context, shown string, op wire.MultiOp, acl []wire.ACL) (made string, err error) {
+func (c *Conn) createWithParents(ctx context.Context, displayPath string, op wire.MultiOp, acl []wire.ACL) (made string, err error) {
 	// A custom ACL may forbid creating children. Use a single transaction then, so that a failure does not
 	// leave behind a parent whose ACL nobody can change.
 	atOnce := acl != nil || (len(c.cfg.DefaultACL) > 0 && ctx.Value(recipeKey{}) == nil)
-	for range createTries {
+	for range maxCreateAttempts {
 		if atOnce {
-			made, err = c.createAtOnce(ctx, op, acl)
+			made, err = c.createAtomically(ctx, op, acl)
 			if atOnce = !errors.Is(err, ErrTooLarge); atOnce && !errors.Is(err, errParentsChanged) {
-				return made, wrapError("create", shown, err)
+				return made, wrapError("create", displayPath, err)
 			}
 			continue
 		}
-		if err := c.ensure(ctx, Parent(op.Create.Path), acl); err != nil {
-			return "", wrapError("create", shown, err)
+		if err := c.ensurePath(ctx, Parent(op.Create.Path), acl); err != nil {
+			return "", wrapError("create", displayPath, err)
 		}
-		if made, err = c.createOne(ctx, shown, op); !errors.Is(err, ErrNoNode) {
+		if made, err = c.createOne(ctx, displayPath, op); !errors.Is(err, ErrNoNode) {
 			return made, err
 		}
 	}
-	return "", wrapError("create", shown, err)
+	return "", wrapError("create", displayPath, err)
 }
 
 var errParentsChanged = errtext.New(ErrNoNode, "other clients keep creating and deleting its parent znodes")
 
-// createAtOnce creates a znode and its missing parents in one transaction. The paths include the chroot.
-func (c *Conn) createAtOnce(ctx context.Context, op wire.MultiOp, acl []wire.ACL) (string, error) {
+// createAtomically creates a znode and its missing parents in one transaction. The paths include the chroot.
+func (c *Conn) createAtomically(ctx context.Context, op wire.MultiOp, acl []wire.ACL) (string, error) {
 	s := submission{txn: []wire.MultiOp{op}}
 	for path := Parent(op.Create.Path); path != "/"; path = Parent(path) {
 		exists, err := c.isPresent(ctx, path)
@@ -84,19 +84,19 @@ func (c *Conn) isPresent(ctx context.Context, path string) (bool, error) {
 	return err == nil, err
 }
 
-// ensure creates a znode and its parents, unless they exist. The path includes the chroot. acl may be nil.
-func (c *Conn) ensure(ctx context.Context, path string, acl []wire.ACL) error {
+// ensurePath creates a znode and its parents, unless they exist. The path includes the chroot. acl may be nil.
+func (c *Conn) ensurePath(ctx context.Context, path string, acl []wire.ACL) error {
 	op := CreateOp(path, nil, CreateOptions{ACL: acl})
-	shown := path
+	displayPath := path
 	if c.cfg.Chroot != "" && covers(c.cfg.Chroot, path, true) {
-		shown = stripChroot(c.cfg.Chroot, path)
+		displayPath = stripChroot(c.cfg.Chroot, path)
 	}
-	_, err := c.createOne(ctx, shown, op)
+	_, err := c.createOne(ctx, displayPath, op)
 	if errors.Is(err, ErrNoNode) && path != "/" {
-		if err := c.ensure(ctx, Parent(path), acl); err != nil {
+		if err := c.ensurePath(ctx, Parent(path), acl); err != nil {
 			return err
 		}
-		_, err = c.createOne(ctx, shown, op)
+		_, err = c.createOne(ctx, displayPath, op)
 	}
 	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // Create notices a parent that was deleted again
 		return nil

@@ -68,7 +68,7 @@ func checkOps(ops []Op) error {
 		if isCreate(op.Op) {
 			name, path = "create", normalized(op).Create.Path
 			if op.Create.Flags == badFlags {
-				return &Error{name, path, &RefusedError{i, kindError("invalid combination of create options")}}
+				return &Error{name, path, &RefusedError{i, createModeError("invalid combination of create options")}}
 			}
 			if isSequential(op) {
 				number = "0" // the name may consist of the number only

@@ -11,22 +11,22 @@ import (
 
 // hidePlaceholders removes placeholders (see [ScanOptions.HideKeepers]) from each znode's child list and
 // child count. If the children were not listed, it checks whether the placeholder exists.
-func (r reader) hideKeepers(ctx context.Context, all []*Visit) error {
-	var parents, keepers []*Visit
+func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
+	var parents, placeholders []*Visit
 	for _, v := range all {
-		if i := slices.Index(v.Children, recipelayout.Keeper); i >= 0 {
+		if i := slices.Index(v.Children, recipelayout.Placeholder); i >= 0 {
 			v.Children = slices.Delete(v.Children, i, i+1)
 			if v.hasStat() { // the Stat may be older than the list
 				v.Stat.NumChildren = int32(len(v.Children))
 			}
 		} else if len(v.Children) == 0 && v.Stat.NumChildren > 0 {
-			parents, keepers = append(parents, v), append(keepers, &Visit{Path: Join(v.Path, recipelayout.Keeper)})
+			parents, placeholders = append(parents, v), append(placeholders, &Visit{Path: Join(v.Path, recipelayout.Placeholder)})
 		}
 	}
-	if err := r.readEach(ctx, keepers, wire.OpExists); err != nil {
+	if err := r.readEach(ctx, placeholders, wire.OpExists); err != nil {
 		return err
 	}
-	for i, k := range keepers {
+	for i, k := range placeholders {
 		if parent := &parents[i].Stat; k.Err == nil && k.Stat.Czxid <= parent.Pzxid { // a placeholder newer than the Stat is not in its count
 			parent.NumChildren--
 		}
@@ -47,7 +47,7 @@ func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResu
 		}
 		at := refused.Index
 		if sent[at].Op == wire.OpDelete && errors.Is(err, ErrNotEmpty) && !added[at] && (at == 0 || !added[at-1]) {
-			keeper := DeleteOp(Join(sent[at].Path, recipelayout.Keeper), Any)
+			keeper := DeleteOp(Join(sent[at].Path, recipelayout.Placeholder), Any)
 			sent, added = slices.Insert(slices.Clone(sent), at, keeper), slices.Insert(added, at, true)
 			continue
 		}
@@ -72,7 +72,7 @@ func withoutAdded[T any](all []T, added []bool) []T {
 
 // deleteWithPlaceholder retries a delete that failed with ErrNotEmpty. It succeeds if the only child is a
 // placeholder.
-func (c *Conn) deleteWithKeeper(ctx context.Context, path string, version int32) error {
+func (c *Conn) deleteWithPlaceholder(ctx context.Context, path string, version int32) error {
 	_, err := c.MultiWithKeepers(ctx, []Op{DeleteOp(path, version)})
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused.Err

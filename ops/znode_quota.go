@@ -44,7 +44,7 @@ func (c *Conn) Quotas(ctx context.Context, path string) ([]Quota, error) {
 
 func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 	var r childrenAndStat
-	err := c.ask(ctx, "quota get", wire.OpGetChildren2, full, &wire.PathWatchRequest{Path: quotaRoot + full}, &r)
+	err := c.doAndDecode(ctx, "quota get", wire.OpGetChildren2, full, &wire.PathWatchRequest{Path: quotaRoot + full}, &r)
 	if errors.Is(err, ErrNoNode) {
 		return nil, nil
 	}
@@ -79,11 +79,11 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 func (c *Conn) quota(ctx context.Context, full string) (Quota, error) {
 	q := Quota{Path: stripChroot(c.cfg.Chroot, full)}
 	var limits, stats wire.GetDataResponse
-	err := c.ask(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + limitsName}, &limits)
+	err := c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + limitsName}, &limits)
 	if err == nil {
-		err = c.ask(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + statsName}, &stats)
+		err = c.doAndDecode(ctx, "quota get", wire.OpGetData, q.Path, &wire.PathWatchRequest{Path: quotaRoot + full + statsName}, &stats)
 	}
-	l, s := parseTrack(limits.Data), parseTrack(stats.Data)
+	l, s := parseQuotaData(limits.Data), parseQuotaData(stats.Data)
 	q.Znodes, q.Bytes = s.get("count"), s.get("bytes")
 	q.SoftZnodes = l.get("count")
 	q.SoftBytes = l.get("bytes")
@@ -118,7 +118,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}
 	for up := full; up != ""; {
 		up = up[:strings.LastIndexByte(up, '/')]
-		err := c.ask(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
+		err := c.doAndDecode(ctx, "quota set", wire.OpExists, q.Path, &wire.PathWatchRequest{Path: quotaRoot + up + limitsName}, nil)
 		if err == nil {
 			return wrapError("quota set", q.Path, fmt.Errorf("%w: %s has one", ErrNested, max(up, "/")))
 		}
@@ -128,9 +128,9 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 	}
 	limits := fmt.Appendf(nil, "count=%d,bytes=%d=;byteHardLimit=%d;countHardLimit=%d", q.SoftZnodes, q.SoftBytes, q.HardBytes, q.HardZnodes)
 	if exists {
-		return c.ask(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + full + limitsName, Data: limits, Version: Any}, nil)
+		return c.doAndDecode(ctx, "quota set", wire.OpSetData, q.Path, &wire.SetDataRequest{Path: quotaRoot + full + limitsName, Data: limits, Version: Any}, nil)
 	}
-	if err := c.ensure(ctx, quotaRoot+full, nil); err != nil {
+	if err := c.ensurePath(ctx, quotaRoot+full, nil); err != nil {
 		return wrapError("quota set", q.Path, err)
 	}
 	// The servers start to count when the second of these znodes is created.
@@ -139,7 +139,7 @@ func (c *Conn) SetQuota(ctx context.Context, q Quota) error {
 		data []byte
 	}{{limitsName, limits}, {statsName, []byte("count=0,bytes=0")}} {
 		op := CreateOp(quotaRoot+full+part.name, part.data, CreateOptions{})
-		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, plainCreateOp: q.Path})
+		err := c.submit(ctx, &submission{txn: []wire.MultiOp{op}, plainCreatePath: q.Path})
 		if err != nil && !errors.Is(err, ErrNodeExists) {
 			return wrapError("quota set", q.Path, err)
 		}
@@ -154,13 +154,13 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 	}
 	full := strings.TrimSuffix(addChroot(c.cfg.Chroot, path), "/")
 	for _, name := range []string{limitsName, statsName} {
-		err := c.ask(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full + name, Version: Any}, nil)
+		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full + name, Version: Any}, nil)
 		if err != nil && (name == limitsName || !errors.Is(err, ErrNoNode)) {
 			return err
 		}
 	}
 	for ; full != ""; full = full[:strings.LastIndexByte(full, '/')] { // delete empty parents
-		err := c.ask(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full, Version: Any}, nil)
+		err := c.doAndDecode(ctx, "quota rm", wire.OpDelete, path, &wire.DeleteRequest{Path: quotaRoot + full, Version: Any}, nil)
 		if errors.Is(err, ErrNotEmpty) {
 			break
 		}
@@ -174,7 +174,7 @@ func (c *Conn) RemoveQuota(ctx context.Context, path string) error {
 // quotaData is the data of a quota's znodes: "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10".
 type quotaData map[string]int64
 
-func parseTrack(data []byte) quotaData {
+func parseQuotaData(data []byte) quotaData {
 	t := make(quotaData)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")

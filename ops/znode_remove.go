@@ -32,8 +32,8 @@ type RemoveOptions struct {
 // Progress shows the progress of long operations.
 type Progress interface{ Set(done int) }
 
-// removeTries limits how often a subtree is read again because other clients create znodes in it.
-const removeTries = 5
+// maxRemoveAttempts limits how often a subtree is read again because other clients create znodes in it.
+const maxRemoveAttempts = 5
 
 // Remove deletes a znode or, with opts.Recursive, a subtree. It returns the number of deleted znodes, even on
 // error. If some znodes cannot be deleted, it deletes the rest and returns [Failures]. A recursive Remove
@@ -49,14 +49,14 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		}
 		err := c.Delete(ctx, path, opts.Version)
 		if errors.Is(err, ErrNotEmpty) {
-			err = wrapError("rm", path, c.deleteWithKeeper(ctx, path, opts.Version))
+			err = wrapError("rm", path, c.deleteWithPlaceholder(ctx, path, opts.Version))
 		}
 		if err != nil {
 			return 0, err
 		}
 		return 1, nil
 	}
-	d := c.newDeletion(ctx, opts)
+	d := c.newBulkDeleter(ctx, opts)
 	defer d.close()
 	for try := 1; ; try++ {
 		err := d.deleteAll(ctx, childrenFirst(c.Scan(ctx, path, ScanOptions{})))
@@ -73,7 +73,7 @@ func (c *Conn) Remove(ctx context.Context, path string, opts RemoveOptions) (int
 		if denied := d.undeleted.without(ErrNotEmpty); len(denied) > 0 {
 			return d.removed, denied
 		}
-		if try == removeTries {
+		if try == maxRemoveAttempts {
 			return d.removed, c.whyNotEmpty(ctx, path, d.undeleted[0])
 		}
 	}
@@ -129,7 +129,7 @@ func (c *Conn) whyNotEmpty(ctx context.Context, path string, err error) error {
 // Servers compare only versions, and a recreated znode starts at version 0 again. To detect that,
 // DeleteUnchanged rereads the czxids shortly before each transaction.
 func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts RemoveOptions) (int, error) {
-	d := c.newDeletion(ctx, opts)
+	d := c.newBulkDeleter(ctx, opts)
 	defer d.close()
 	if err := d.deleteAll(ctx, d.unchanged(ctx, entries)); err != nil {
 		return d.removed, err
@@ -138,7 +138,7 @@ func (c *Conn) DeleteUnchanged(ctx context.Context, entries []Entry, opts Remove
 }
 
 // unchanged yields the entries in reverse order, skipping znodes that were deleted or replaced.
-func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
+func (d *bulkDeleter) unchanged(ctx context.Context, entries []Entry) iter.Seq2[deleteTarget, error] {
 	return func(yield func(deleteTarget, error) bool) {
 		for end := len(entries); end > 0; end -= d.batchSize() {
 			batch := entries[max(0, end-d.batchSize()):end]
@@ -166,7 +166,7 @@ func (d *deletion) unchanged(ctx context.Context, entries []Entry) iter.Seq2[del
 
 // currentStats rereads the Stats of entries. A dry run cannot race with other writers, so it reuses the known
 // Stats.
-func (d *deletion) currentStats(ctx context.Context, entries []Entry) ([]Found, error) {
+func (d *bulkDeleter) currentStats(ctx context.Context, entries []Entry) ([]Found, error) {
 	if dryrun.From(ctx) != nil {
 		seen := make([]Found, len(entries))
 		for i, e := range entries {

@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// updateTries limits how often a value is read again because another client has changed it.
-const updateTries = 100
+// maxUpdateAttempts limits how often a value is read again because another client has changed it.
+const maxUpdateAttempts = 100
 
 // Update performs a read-modify-write: it replaces the data of a znode with the result of edit. If another
 // client changes or recreates the znode meanwhile, Update calls edit again with the new data. It never
@@ -22,7 +22,7 @@ func (c *Conn) Update(ctx context.Context, path string, edit func(data []byte, s
 			return stat, wrapError("set", path, err)
 		}
 		stat, err = c.SetUnchanged(ctx, path, data, stat)
-		if !errors.Is(err, ErrBadVersion) || try == updateTries {
+		if !errors.Is(err, ErrBadVersion) || try == maxUpdateAttempts {
 			return stat, err
 		}
 	}

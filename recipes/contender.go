@@ -13,15 +13,15 @@ import (
 
 // contender is one znode in a lock's wait queue.
 type contender struct {
-	name   string
-	number int64  // its sequence number
-	mark   string // the part of the name that identifies the kind of lock
-	party  string // identifies the client; shared by all znodes that it created for one request
+	name     string
+	sequence int64  // its sequence number
+	marker   string // the part of the name that identifies the kind of lock
+	clientID string // identifies the client; shared by all znodes that it created for one request
 }
 
 // shared reports whether the znode is a reader's, so that other readers do not wait for it.
 func (c contender) shared() bool {
-	return recipelayout.IsReader(c.mark)
+	return recipelayout.IsReader(c.marker)
 }
 
 // contenders parses the children of path into a wait queue, sorted by sequence number. Children that are not
@@ -49,12 +49,12 @@ func contenders(path string, children []string) ([]contender, error) {
 			return nil, &ops.Error{Op: "lock", Path: path, Err: fmt.Errorf("%w: the znode %q has %s sequence number: the numbers under this path are used up, and the order of the queue is lost; "+
 				"delete the path when it is not in use, and they start again at 0", ErrBadLock, name, which)}
 		}
-		queue = append(queue, contender{name: name, number: n, mark: mark, party: recipelayout.Party(name, mark, number)})
+		queue = append(queue, contender{name: name, sequence: n, marker: mark, clientID: recipelayout.ContenderID(name, mark, number)})
 	}
 	slices.SortFunc(queue, func(a, b contender) int {
 		// Two znodes can have the same number if a client chose the name itself, as Curator does when it
 		// downgrades a write lock to a read lock. Any tie-break works as long as all clients agree on it.
-		return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name))
+		return cmp.Or(cmp.Compare(a.sequence, b.sequence), cmp.Compare(a.name, b.name))
 	})
 	return queue, nil
 }

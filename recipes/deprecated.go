@@ -65,4 +65,4 @@ func NewID() string { return recipelayout.NewID() }
 // timeout, or 0, and granted is the negotiated timeout.
 //
 // Deprecated: compare [ops.Conn.SessionTimeout] with the timeout that you requested.
-func Short(wanted, granted time.Duration) string { return session.WhyShort(wanted, granted) }
+func Short(wanted, granted time.Duration) string { return session.TimeoutWarning(wanted, granted) }

@@ -56,7 +56,7 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	}
 	var foreign []string
 	for _, name := range names {
-		if name != recipelayout.Keeper && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
+		if name != recipelayout.Placeholder && !slices.ContainsFunc(queue, func(c contender) bool { return c.name == name }) {
 			foreign = append(foreign, ops.Join(path, name))
 		}
 	}
@@ -97,9 +97,9 @@ func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 // ignores such children.
 func foreignChild(node string, stat ops.Stat) Finding {
 	name := ops.Base(node)
-	cure := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // it may be another program's data
+	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // it may be another program's data
 	if stat.EphemeralOwner != 0 {
-		cure = findOwner.With(node)
+		fix = findOwner.With(node)
 	}
 	key := name // Curator compares the part after the last "lock-", or the whole name
 	if i := strings.LastIndex(name, "lock-"); i >= 0 {
@@ -107,24 +107,24 @@ func foreignChild(node string, stat ops.Stat) Finding {
 	}
 	switch {
 	case key < "0":
-		return Finding{true, node, "it is not a lock entry, but Curator sorts it first, and its clients wait for it for ever", cure}
+		return Finding{true, node, "it is not a lock entry, but Curator sorts it first, and its clients wait for it for ever", fix}
 	case strings.HasPrefix(name, "_c_") && len(name) < len("_c_")+32:
-		return Finding{true, node, "it is not a lock entry, but its name begins like one: clients with go-zookeeper crash on it when they lose a connection", cure}
+		return Finding{true, node, "it is not a lock entry, but its name begins like one: clients with go-zookeeper crash on it when they lose a connection", fix}
 	}
 	return Finding{false, node, "it is not a lock entry; no client waits for it, but go-zookeeper's Lock fails beside it", ""}
 }
 
 // mixedLibraries warns if clients in the queue do not wait for each other.
 func mixedLibraries(path string, queue []contender) []Finding {
-	parties := make(map[string][]contender)
+	clients := make(map[string][]contender)
 	for _, c := range queue {
-		parties[c.party] = append(parties[c.party], c)
+		clients[c.clientID] = append(clients[c.clientID], c)
 	}
 	kinds := make(map[string][]contender) // one client per combination of markers, to keep the loops below short
-	for _, p := range parties {
+	for _, p := range clients {
 		var marks []string
 		for _, c := range p {
-			marks = append(marks, c.mark)
+			marks = append(marks, c.marker)
 		}
 		kinds[strings.Join(marks, " ")] = p
 	}

@@ -23,8 +23,8 @@ type Held struct {
 	*lease.Lease
 	c             *ops.Conn
 	paths         []string
-	names         []string // the holder's first znode under each path
-	who           string   // the client name stored in run records
+	primaryNodes  []string // the holder's first znode under each path
+	clientName    string   // the client name stored in run records
 	kind          Kind
 	layout        Layout
 	fence         int64
@@ -84,7 +84,7 @@ func (h *Held) Context(ctx context.Context) context.Context {
 }
 
 // cancelContexts cancels all contexts that Context has returned or will return.
-func (h *Held) endContexts() {
+func (h *Held) cancelContexts() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.released = true
@@ -104,17 +104,17 @@ func (h *Held) endContexts() {
 // If it stops waiting, it returns an error, and the lock is released in the background as soon as a server is
 // reachable.
 func (h *Held) Release(ctx context.Context) error {
-	h.endContexts()
+	h.cancelContexts()
 	h.Stop()
-	lasting := context.WithoutCancel(ctx)
+	detached := context.WithoutCancel(ctx)
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(lasting, min(releaseTime, h.c.SessionTimeout()))
+		ctx, cancel = context.WithTimeout(detached, min(releaseTimeout, h.c.SessionTimeout()))
 		defer cancel()
 	}
 	done := make(chan error, 1)
 	go func() { // exits when the session ends, at the latest
-		_, err := h.release(lasting, h.deleteOnce)
+		_, err := h.release(detached, h.deleteOnce)
 		done <- err
 	}()
 	select {
@@ -127,7 +127,7 @@ func (h *Held) Release(ctx context.Context) error {
 
 // release implements Release. If it finds that the lock was already lost, lost is the reason.
 func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
-	h.endContexts()
+	h.cancelContexts()
 	h.Stop()
 	// The heartbeat has stopped, so this timer takes over disconnecting from an unresponsive server.
 	timer := time.AfterFunc(leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout(), h.c.Cut)
@@ -154,7 +154,7 @@ func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lo
 		markers = slices.Clone(h.markerNodes)
 	}
 	unanswered := false
-	repeat := func(err error) bool {
+	shouldRetry := func(err error) bool {
 		unanswered = unanswered || errors.Is(err, ops.ErrOutcomeUnknown)
 		if bad, ok := errors.AsType[*ops.Error](err); ok && errors.Is(err, ops.ErrNoNode) && slices.Contains(markers, bad.Path) {
 			markers = slices.DeleteFunc(markers, func(marker string) bool { return marker == bad.Path })
@@ -162,7 +162,7 @@ func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lo
 		}
 		return len(markers) > 0 && ops.Unanswered(err)
 	}
-	err = ops.Retry(ctx, repeat, func() error { return deleteOnce(ctx, append(h.Nodes(), markers...)) })
+	err = ops.Retry(ctx, shouldRetry, func() error { return deleteOnce(ctx, append(h.Nodes(), markers...)) })
 	if errors.Is(err, ops.ErrNoNode) && !unanswered {
 		lost = lease.ErrDeleted
 	}

@@ -14,11 +14,11 @@ import (
 )
 
 // recordTimeout bounds the writing of informational records that the command does not depend on.
-const recordTime = 5 * time.Second
+const recordTimeout = 5 * time.Second
 
 // endRecord builds the record of how a command finished. began is its start time on the server clock.
-func (h *Held) endOf(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
-	end := recipelayout.End{Who: h.who, At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
+func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
+	end := recipelayout.End{Who: h.clientName, At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
 	switch {
 	case o.Lost:
 		end.Status = recipelayout.RunLost
@@ -43,16 +43,16 @@ func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipe
 		return
 	}
 	for i, path := range h.paths {
-		run := recipelayout.PastRun{Began: began, Who: h.who, Node: h.names[i], Fence: h.fence, End: end}
+		run := recipelayout.PastRun{Began: began, Who: h.clientName, Node: h.primaryNodes[i], Fence: h.fence, End: end}
 		path += recipelayout.HistorySuffix
 		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
 	}
 }
 
 func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context.Context) error) {
-	limit := recordTime
+	limit := recordTimeout
 	if h.Err() != nil {
-		limit = lostReleaseTime
+		limit = lostReleaseTimeout
 	}
 	if err := h.withCleanupTimeout(ctx, limit, what, write); err != nil && h.onMessage != nil {
 		h.onMessage(fmt.Sprintf("cannot %s: %v", what, err))
@@ -73,7 +73,7 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 			return err
 		}
 		if data, err = json.Marshal(history.With(run, h.terms.History)); err == nil {
-			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.write(data)})
+			_, err = h.siblingConn(path).Multi(ctx, []ops.Op{node.writeOp(data)})
 		}
 		return err
 	})
@@ -81,14 +81,14 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 
 // recordFailure adds an unsuccessful result to the attempt record (PATH.tried), for zooctl status.
 func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.End) {
-	if run == nil || !run.keepsTries || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
+	if run == nil || !run.recordsAttempts || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
 		return
 	}
 	tried := run.next
 	tried.Failure = &end
 	data, err := json.Marshal(tried)
 	if err == nil {
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTime)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 		defer cancel()
 		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // on failure, status shows the attempt as unfinished
 	}

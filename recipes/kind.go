@@ -70,7 +70,7 @@ const (
 
 // namePatterns returns the name prefixes of the znodes that a client creates in one queue. The first znode is
 // the one shown in messages.
-func patterns(k Kind, l Layout) []string {
+func namePatterns(k Kind, l Layout) []string {
 	kazoo := l == Kazoo || l == Both
 	switch {
 	case k == Reader && kazoo:
@@ -97,7 +97,7 @@ func patterns(k Kind, l Layout) []string {
 // path. hex is the guid without its hyphens.
 func prefixes(path string, k Kind, l Layout, guid, hex string) (all []string) {
 	fill := strings.NewReplacer("GUID", guid, "HEX", hex)
-	for _, p := range patterns(k, l) {
+	for _, p := range namePatterns(k, l) {
 		all = append(all, ops.Join(path, fill.Replace(p)))
 	}
 	return all

@@ -45,22 +45,22 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	at := make(map[string]int)       // maps a client ID to its index in queue
 	readers, writers := false, false // whether any have been seen so far
 	for i, f := range found {
-		switch at, known := at[line[i].party]; {
+		switch at, known := at[line[i].clientID]; {
 		case errors.Is(f.Err, ops.ErrNoNode):
 			continue
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		case known:
 			queue[at].Also = append(queue[at].Also, nodes[i])
-			_, yes := recipelayout.Asked(f.Data)
+			_, yes := recipelayout.ParseRevocation(f.Data)
 			queue[at].Asked = queue[at].Asked || yes
 			continue
 		}
 		q := Queued{Node: nodes[i], Shared: line[i].shared(), Stat: f.Stat}
-		q.Who, q.Asked = recipelayout.Asked(f.Data)
+		q.Who, q.Asked = recipelayout.ParseRevocation(f.Data)
 		q.First = !writers && (q.Shared || !readers)
 		readers, writers = readers || q.Shared, writers || !q.Shared
-		at[line[i].party] = len(queue)
+		at[line[i].clientID] = len(queue)
 		queue = append(queue, q)
 	}
 	return queue, nil

@@ -74,7 +74,7 @@ func AcquireAll(ctx context.Context, c *ops.Conn, paths []string, opts LockOptio
 	defer cancel()
 	h, err := acquire(ctx, c, paths, opts)
 	if err != nil {
-		return nil, causeOrErr(ctx, paths[0], err)
+		return nil, wrapLockError(ctx, paths[0], err)
 	}
 	return h, nil
 }
@@ -118,14 +118,14 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 			return nil, err
 		}
 		if errors.Is(c.Err(), ops.ErrClosed) {
-			return nil, errGivenUp
+			return nil, errSessionAbandoned
 		}
 	}
 }
 
 // wrapLockError wraps err with the lock path. If ctx is done, the cause of ctx replaces the error of the
 // interrupted request.
-func causeOrErr(ctx context.Context, path string, err error) error {
+func wrapLockError(ctx context.Context, path string, err error) error {
 	if errors.Is(err, ErrBadLock) {
 		return err // it contains the path
 	}

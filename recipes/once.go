@@ -28,7 +28,7 @@ type recordNode struct {
 }
 
 // writeOp returns a compare-and-set operation for the record.
-func (n recordNode) write(data []byte) wire.MultiOp {
+func (n recordNode) writeOp(data []byte) wire.MultiOp {
 	if n.exists {
 		return ops.SetOp(n.path, data, n.version)
 	}
@@ -79,7 +79,7 @@ type onceRun struct {
 	next recipelayout.Run
 	data []byte // next, as JSON
 
-	keepsTries bool // whether to write PATH.tried; false if that znode may belong to another program
+	recordsAttempts bool // whether to write PATH.tried; false if that znode may belong to another program
 }
 
 // beginOnce implements Terms.Once and Terms.OncePer, and returns nil if neither is set. It fails with ErrDone
@@ -108,14 +108,14 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 		return nil, err
 	}
 	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
-	next := recipelayout.Run{Began: h.serverNow(), Who: h.who, Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	next := recipelayout.Run{Began: h.serverNow(), Who: h.clientName, Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
 	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
 		return nil, err
 	}
 	if triedErr != nil && !h.terms.Once && !errors.Is(triedErr, ops.ErrNoAuth) {
 		return nil, triedErr
 	}
-	run.keepsTries = !h.terms.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
+	run.recordsAttempts = !h.terms.Once || (triedErr == nil && (!tried.exists || !tried.Began.IsZero()))
 	if !h.terms.Once && h.terms.covers(tried, next.Tick) {
 		next.Tick = tried.Tick
 	}
@@ -130,24 +130,24 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return run, h.recordTry(ctx, run, tried, try)
+	return run, h.recordAttempt(ctx, run, tried, try)
 }
 
 // recordAttempt writes the attempt record (PATH.tried). It fails if the servers would reject the success
 // record (PATH.done), so that a command never starts when its success is known to be unrecordable.
-func (h *Held) recordTry(ctx context.Context, run *onceRun, tried recordNode, data []byte) error {
+func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode, data []byte) error {
 	write := func() error {
-		_, err := run.c.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.write(data)})
+		_, err := run.c.Multi(ops.Fence(ctx, h.Nodes()...), []wire.MultiOp{tried.writeOp(data)})
 		return err
 	}
 	// If PATH.tried can be created, so can its sibling PATH.done, and no dry run is needed.
-	if run.keepsTries && !run.done.exists && !tried.exists && write() == nil {
+	if run.recordsAttempts && !run.done.exists && !tried.exists && write() == nil {
 		return nil
 	}
-	if err := h.dryRun(ctx, run.c, run.done.write(run.data)); err != nil {
+	if err := h.dryRun(ctx, run.c, run.done.writeOp(run.data)); err != nil {
 		return &ops.Error{Op: "lock", Path: run.done.path, Err: fmt.Errorf("the command was not run, because its success cannot be recorded: %w", err)}
 	}
-	if run.keepsTries && write() != nil {
+	if run.recordsAttempts && write() != nil {
 		if err := h.putIfHeld(ctx, tried.path, data); errors.Is(err, ops.ErrFenced) {
 			return deletedBeforeStart(err)
 		}
@@ -193,13 +193,13 @@ func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error
 // is not fenced. Its error never matches a lost session, after which callers would run the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
-		if run.keepsTries && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
-			both := []wire.MultiOp{run.done.write(run.data), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
+		if run.recordsAttempts && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
+			both := []wire.MultiOp{run.done.writeOp(run.data), ops.DeleteOp(h.recordPath(recipelayout.TriedSuffix), ops.Any)}
 			if _, err := run.c.Multi(ctx, both); err == nil {
 				return nil
 			}
 		}
-		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.write(run.data)}) })
+		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.writeOp(run.data)}) })
 		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
 			err = h.putIfHeld(ctx, run.done.path, run.data)
 		}
@@ -208,7 +208,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			if err := h.copyToFirstLock(ctx, run.next); err != nil && h.onMessage != nil {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
-			if run.keepsTries {
+			if run.recordsAttempts {
 				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // a leftover is ignored in the next period
 			}
 			return nil
@@ -236,7 +236,7 @@ func (h *Held) copyToFirstLock(ctx context.Context, run recipelayout.Run) error 
 	if err != nil {
 		return err
 	}
-	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.write(data)}) })
+	_, err = retry(ctx, func() (any, error) { return h.siblingConn(first.path).Multi(ctx, []wire.MultiOp{first.writeOp(data)}) })
 	if errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) { // written by an earlier attempt or a later holder
 		return nil
 	}

@@ -25,7 +25,7 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 	has := func(mark string) bool {
 		return slices.ContainsFunc(marks, func(m string) bool { return strings.HasSuffix(m, mark) })
 	}
-	switch c.mark {
+	switch c.marker {
 	case "__lock__":
 		return has("__lock__")
 	case "__rlock__":
@@ -45,20 +45,20 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 func isIgnoredBy(a, b []contender) bool {
 	var marks []string
 	for _, c := range a {
-		marks = append(marks, c.mark)
+		marks = append(marks, c.marker)
 	}
 	return len(b) == 1 && !b[0].waitsFor(marks, a[0].shared())
 }
 
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
-const kazooHolds = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
+const kazooSemaphoreWarning = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
 
 // incompatibleClientWarning returns a warning if a client among the children of a lock or semaphore does not wait for a holder
 // of this kind and layout, or "".
 func incompatibleClientWarning(path string, children []string, k Kind, l Layout) string {
 	if k == Permit {
-		if slices.ContainsFunc(children, recipelayout.IsHex) {
-			return kazooHolds
+		if slices.ContainsFunc(children, recipelayout.IsHexUUID) {
+			return kazooSemaphoreWarning
 		}
 		return ""
 	}
@@ -68,12 +68,12 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	queue, _ := contenders(path, children) // an error is reported by the code that waits for the lock
 	size := make(map[string]int)           // number of znodes per client
 	for _, c := range queue {
-		size[c.party]++
+		size[c.clientID]++
 	}
-	marks := patterns(k, l)
+	marks := namePatterns(k, l)
 	for _, c := range queue {
 		switch {
-		case size[c.party] > 1 || c.waitsFor(marks, k == Reader):
+		case size[c.clientID] > 1 || c.waitsFor(marks, k == Reader):
 		case k == Reader:
 			return "kazoo's Lock is in use there and does not wait for a shared lock of this layout, as its WriteLock does: two may hold the lock at once; without --layout it waits"
 		default:
@@ -98,7 +98,7 @@ func canBeOverlooked(k Kind, l Layout) bool {
 // watchIncompatibleClients warns the user about new clients that do not wait for h, until stop is called.
 // Paths that have not produced a warning are checked once more on release, since a client may have arrived
 // just before the command exited.
-func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
+func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 	if h.onMessage == nil || !canBeOverlooked(h.kind, h.layout) {
 		return func() {}
 	}
@@ -130,7 +130,7 @@ func (h *Held) watchNewcomers(ctx context.Context) (stop func()) {
 
 // warnIncompatibleClients performs the check on release. listed holds the children of each path in
 // h.listAtRelease.
-func (h *Held) warnOfNewcomers(listed [][]string) {
+func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
 		path := h.listAtRelease[i]
 		if warning := incompatibleClientWarning(path, names, h.kind, h.layout); warning != "" {
@@ -139,7 +139,7 @@ func (h *Held) warnOfNewcomers(listed [][]string) {
 	}
 }
 
-// waitBriefly calls f, which may block on a full pipe, and waits for it up to quietTime.
+// waitBriefly calls f, which may block on a full pipe, and waits for it up to noticeDelay.
 func waitBriefly(f func()) {
 	done := make(chan struct{})
 	go func() { // exits when f returns
@@ -148,6 +148,6 @@ func waitBriefly(f func()) {
 	}()
 	select {
 	case <-done:
-	case <-time.After(quietTime):
+	case <-time.After(noticeDelay):
 	}
 }

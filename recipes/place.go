@@ -33,11 +33,11 @@ type Place struct {
 	clock   serverClock
 	sent    bool     // a create request may have reached the servers
 	warned  []string // warnings already shown to the user
-	home    *placeHome
+	root    *recipeRoot
 }
 
 // recipeRoot describes the top znode of the recipe, such as a semaphore, that contains a wait queue.
-type placeHome struct {
+type recipeRoot struct {
 	path    string
 	data    []byte    // initial data, used if the Place has to create the znode
 	missing []string  // ancestors of the queue znodes that are known to be missing, sorted
@@ -63,7 +63,7 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 }
 
 // enterAt is Enter for a queue below home, which may be nil.
-func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, home *placeHome) (*Place, error) {
+func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, home *recipeRoot) (*Place, error) {
 	if err := checkPaths(paths); err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
 	// never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], home: home}
+	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: home}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
@@ -105,10 +105,10 @@ func (p *Place) enter(ctx context.Context) error {
 	var missing []string // sorted, so that parents precede their children
 	lists := p.paths()
 	var values []string
-	if p.home != nil {
-		missing, values = slices.Clone(p.home.missing), []string{p.home.path}
-		if p.home.list {
-			lists = append(lists, p.home.path)
+	if p.root != nil {
+		missing, values = slices.Clone(p.root.missing), []string{p.root.path}
+		if p.root.list {
+			lists = append(lists, p.root.path)
 		}
 	}
 	var likelyMissing []string
@@ -165,8 +165,8 @@ func ancestors(paths ...string) (above []string) {
 func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
 	for _, m := range missing {
 		var data []byte
-		if p.home != nil && m == p.home.path {
-			data = p.home.data
+		if p.root != nil && m == p.root.path {
+			data = p.root.data
 		}
 		txn = append(txn, ops.CreateOp(m, data, ops.CreateOptions{Container: parent == wire.OpCreateContainer}))
 	}
@@ -183,10 +183,10 @@ func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.Mu
 // recordCreated stores the results of the create transaction. They list the parents first, followed by an
 // equal number of znodes for each queue.
 func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
-	if p.home != nil {
-		p.home.found = found[len(found)-1]
-		if p.home.list {
-			p.home.found.Children = found[len(p.entries)].Children
+	if p.root != nil {
+		p.root.found = found[len(found)-1]
+		if p.root.list {
+			p.root.found.Children = found[len(p.entries)].Children
 		}
 	}
 	each := p.nodesPerQueue()
@@ -297,7 +297,7 @@ func (p *Place) Nodes() (nodes []string) {
 }
 
 // primaryNodes returns the client's first znode in each queue. These are the znodes shown in messages.
-func (p *Place) names() (names []string) {
+func (p *Place) primaryNodes() (names []string) {
 	for _, s := range p.entries {
 		names = append(names, s.nodes[0])
 	}
@@ -315,8 +315,8 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 		l.Stop()
 		return nil, err
 	}
-	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), names: p.names(), kind: p.opts.Kind, layout: p.opts.Layout,
-		who: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
+	return &Held{Lease: l, c: p.c.Conn, paths: p.paths(), primaryNodes: p.primaryNodes(), kind: p.opts.Kind, layout: p.opts.Layout,
+		clientName: cmp.Or(recipelayout.ClientName(string(p.opts.Data)), Who()), fence: p.fence, clock: p.clock, terms: p.opts.Terms, onMessage: p.opts.OnMessage}, nil
 }
 
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
@@ -345,4 +345,4 @@ func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
 
 // errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its
 // session. As after any other session loss, the caller can continue with a new session.
-var errGivenUp = errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")
+var errSessionAbandoned = errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")

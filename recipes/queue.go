@@ -56,8 +56,8 @@ const maxCheckedAhead = 10
 
 // await returns the next event from either watch and sets the watch that fired to nil. If check is set, it
 // also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It only reads.
-func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (ops.Event, error) {
-	p.startGuard()
+func (p *Place) await(ctx context.Context, watches *waitWatches, check bool) (ops.Event, error) {
+	p.startWatchdog()
 	times := leasetime.Budget{Timeout: p.c.SessionTimeout()}
 	var tick <-chan time.Time
 	if check {
@@ -65,11 +65,11 @@ func (p *Place) await(ctx context.Context, on *semaphoreWatches, check bool) (op
 	}
 	for {
 		select {
-		case ev := <-on.taken:
-			on.taken = nil
+		case ev := <-watches.holders:
+			watches.holders = nil
 			return ev, ev.Err
-		case ev := <-on.number:
-			on.number = nil
+		case ev := <-watches.limit:
+			watches.limit = nil
 			return ev, ev.Err
 		case <-tick:
 			if p.deleted(ctx, times.ReplyTimeout()) {
@@ -88,17 +88,17 @@ func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 		return false
 	}
 	changed := p.c.Changed()
-	asking, cancel := context.WithTimeout(ctx, limit)
+	requestCtx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for _, node := range p.names() {
-		if _, exists, err := p.c.Exists(asking, node); err == nil && !exists {
+	for _, node := range p.primaryNodes() {
+		if _, exists, err := p.c.Exists(requestCtx, node); err == nil && !exists {
 			return true
 		}
 	}
 	select {
 	case <-changed:
 	default:
-		if asking.Err() != nil && ctx.Err() == nil {
+		if requestCtx.Err() != nil && ctx.Err() == nil {
 			p.c.Cut()
 		}
 	}
@@ -118,7 +118,7 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) erro
 		case err != nil:
 			return err
 		}
-		if ev, err := p.await(ctx, &semaphoreWatches{taken: events}, check); err != nil || ev.Type == "deleted" {
+		if ev, err := p.await(ctx, &waitWatches{holders: events}, check); err != nil || ev.Type == "deleted" {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) erro
 
 // startWatchdog starts the watchdog process, which closes the session if this program is killed, so that the
 // clients behind it can proceed immediately.
-func (p *Place) startGuard() {
+func (p *Place) startWatchdog() {
 	if !p.opts.Guard {
 		return
 	}
@@ -143,11 +143,11 @@ func (p *Place) Before(ctx context.Context) (n int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		parties := make(map[string]bool)
+		clients := make(map[string]bool)
 		for _, c := range before {
-			parties[c.party] = true
+			clients[c.clientID] = true
 		}
-		n += len(parties)
+		n += len(clients)
 	}
 	return n, nil
 }
@@ -163,8 +163,8 @@ func (p *Place) blockers(ctx context.Context, s *queueEntry) ([]contender, error
 		return nil, err
 	}
 	here := slices.IndexFunc(queue, func(c contender) bool { return c.name == ops.Base(s.nodes[0]) })
-	partly := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
-	if here < 0 || partly {
+	incomplete := slices.ContainsFunc(s.nodes, func(node string) bool { return !slices.Contains(names, ops.Base(node)) })
+	if here < 0 || incomplete {
 		return nil, lease.ErrDeleted
 	}
 	if err := p.checkLockPath(ctx, s.path, names, queue); err != nil {
@@ -224,7 +224,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 		}
 		p.warnOnce(path + ": " + warning)
 	}
-	if last := queue[len(queue)-1].number; last > 1<<31-lowSequence {
+	if last := queue[len(queue)-1].sequence; last > 1<<31-lowSequence {
 		p.warnOnce(fmt.Sprintf("%s: %d sequence numbers are left for the clients that queue there; delete the path when it is not in use, and they start again at 0", path, 1<<31-1-last))
 	}
 	return nil
@@ -239,7 +239,7 @@ func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) 
 		return true, nil
 	}
 	held, err := contendersAt(ctx, c, ops.Join(path, recipelayout.Permits))
-	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.mark) }), err
+	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.marker) }), err
 }
 
 // contendersAt reads the queue at path, which may be missing.

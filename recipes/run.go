@@ -70,7 +70,7 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 			h.onMessage(fmt.Sprintf("%s was lost after the command had ended: %v", h.Path(), h.Err()))
 		}
 	}
-	if lost := h.giveBack(ctx, o); lost != nil && ran && !o.Lost { // the lock was lost after the last heartbeat
+	if lost := h.releaseAfterRun(ctx, o); lost != nil && ran && !o.Lost { // the lock was lost after the last heartbeat
 		o.Lost, o.LostErr = true, lost
 		if cmd.Notify != nil {
 			cmd.Notify(runner.Event{Event: runner.EventLost, Path: h.Path(), Node: h.Node(), Fence: h.fence, Reason: lost.Error()})
@@ -82,21 +82,21 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 // run runs the command, and records its success if once is not nil.
 func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
 	cmd.Env = h.environment(cmd.Env)
-	interrupted, callers := false, cmd.Interrupted
+	interrupted, callerHook := false, cmd.Interrupted
 	cmd.Interrupted = func(s syscall.Signal) {
 		interrupted = true
-		if callers != nil {
-			callers(s)
+		if callerHook != nil {
+			callerHook(s)
 		}
 	}
 	began := h.serverNow()
 	h.recordInHistory(ctx, began, nil)
 	limited, cancel := await.Within(ctx, h.terms.MaxHold, ErrHeldLong)
 	defer cancel()
-	stop := h.watchNewcomers(limited)
+	stop := h.watchIncompatibleClients(limited)
 	o, err := runner.Run(limited, cmd, h)
 	stop()
-	end := h.endOf(began, o, err, interrupted)
+	end := h.endRecord(began, o, err, interrupted)
 	defer h.recordInHistory(ctx, began, &end) // deferred so that the more important success record is written first
 	h.recordFailure(ctx, once, end)
 	switch {
@@ -114,9 +114,9 @@ func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()
 	}
-	return append(lockenv.Add(env, h.names...), // for duplicate variables, the last value wins
+	return append(lockenv.Add(env, h.primaryNodes...), // for duplicate variables, the last value wins
 		EnvLockPath+"="+strings.Join(h.Paths(), "\n"),
-		EnvLockNode+"="+strings.Join(h.names, "\n"),
+		EnvLockNode+"="+strings.Join(h.primaryNodes, "\n"),
 		EnvFence+"="+strconv.FormatInt(h.Fence(), 10),
 		fmt.Sprintf("%s=0x%x", EnvSession, uint64(h.c.SessionID())),
 		fmt.Sprintf("%s=%d", EnvTimeout, h.c.SessionTimeout().Milliseconds()))

@@ -20,7 +20,7 @@ import (
 
 var (
 	errFull          = errtext.New(ErrBusy, "every permit is taken")
-	errLockThere     = errtext.New(ErrBadLock, "the path is in use by a lock or an election; use another path")
+	errPathIsLock    = errtext.New(ErrBadLock, "the path is in use by a lock or an election; use another path")
 	errPermitTimeout = errtext.New(ErrWaitTimeout, "no permit became free in time")
 )
 
@@ -67,21 +67,21 @@ func (r *PermitRequest) Acquire(ctx context.Context, c *ops.Conn, path string, o
 	defer end()
 	h, err := s.acquire(ctx)
 	if err != nil {
-		return nil, causeOrErr(ctx, path, err)
+		return nil, wrapLockError(ctx, path, err)
 	}
 	return h, nil
 }
 
 // semaphore holds the state of one permit request on one session.
 type semaphore struct {
-	c          *ops.Conn
-	path       string
-	n          int  // the last known number of permits
-	wroteLimit bool // this client has written n, so a different number is newer
-	opts       LockOptions
-	missing    []string // parent znodes that checkAvailable found to be missing
-	hasOthers  bool     // path has children besides the permits' parent, such as the wait queue
-	taken      string   // name prefix of the ID's persistent permit; empty for ordinary permits
+	c                *ops.Conn
+	path             string
+	n                int  // the last known number of permits
+	wroteLimit       bool // this client has written n, so a different number is newer
+	opts             LockOptions
+	missing          []string // parent znodes that checkAvailable found to be missing
+	hasOtherChildren bool     // path has children besides the permits' parent, such as the wait queue
+	permitPrefix     string   // name prefix of the ID's persistent permit; empty for ordinary permits
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
@@ -101,7 +101,7 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 			return h, err
 		}
 		if errors.Is(s.c.Err(), ops.ErrClosed) {
-			return nil, errGivenUp
+			return nil, errSessionAbandoned
 		}
 	}
 }
@@ -126,12 +126,12 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if !slices.Contains(names, recipelayout.Permits) {
 		s.missing = []string{permits}
 	}
-	s.hasOthers = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
+	s.hasOtherChildren = slices.ContainsFunc(names, func(name string) bool { return name != recipelayout.Permits })
 	if warning := incompatibleClientWarning(s.path, names, Permit, Curator); warning != "" {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadLock, "%s", warning)}
 	}
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
-		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
 	if !s.opts.Try || s.wroteLimit { // with wroteLimit, the stored limit applies, and it has not been read yet
 		return nil
@@ -176,7 +176,7 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
 	opts.Within = cmp.Or(opts.Within, s.path)
-	home := &placeHome{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing, list: s.hasOthers && !wait}
+	home := &recipeRoot{path: s.path, data: []byte(strconv.Itoa(s.n)), missing: s.missing, list: s.hasOtherChildren && !wait}
 	s.missing = nil
 	p, err := enterAt(ctx, s.c, []string{ops.Join(s.path, recipelayout.Permits)}, opts, home)
 	if err != nil {
@@ -199,13 +199,13 @@ func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) 
 
 // checkNoLock fails if a lock has appeared at the path since checkAvailable. A lock that arrives later will
 // see this client's znode instead. names lists the children of the path, or is nil if they have to be read.
-func (s *semaphore) checkAlone(ctx context.Context, names []string) error {
+func (s *semaphore) checkNoLock(ctx context.Context, names []string) error {
 	queue, err := contenders(s.path, names)
 	if names == nil {
 		queue, err = contendersAt(ctx, s.c, s.path)
 	}
 	if len(queue) > 0 {
-		return &ops.Error{Op: "semaphore", Path: s.path, Err: errLockThere}
+		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
 	return err
 }
@@ -221,7 +221,7 @@ func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bo
 			data, stat, err = s.c.Get(ctx, s.path)
 		}
 		if err == nil && newcomer && stat.NumChildren > 1 {
-			err = s.checkAlone(ctx, fresh.Children)
+			err = s.checkNoLock(ctx, fresh.Children)
 		}
 		if err == nil {
 			n, bad := s.parseLimit(data)
@@ -251,7 +251,7 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 	if len(data) == 0 {
 		return 0, nil
 	}
-	n, ok := recipelayout.Count(data)
+	n, ok := recipelayout.ParseCount(data)
 	if !ok {
 		return 0, &ops.Error{Op: "semaphore", Path: s.path, Err: errtext.New(ErrBadData, "its data is not a number of permits")}
 	}
@@ -261,7 +261,7 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 // awaitPermit waits until fewer than s.n znodes are before the place p. Without wait it fails with errFull instead.
 func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error {
 	entry := p.entries[0]
-	var changes semaphoreWatches
+	var changes waitWatches
 	for watching := false; ; watching = true {
 		if watching {
 			err := s.watch(ctx, entry, &changes)
@@ -295,21 +295,21 @@ func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error 
 // waitWatches holds the watches that a waiter blocks on. holders watches the predecessor in a lock queue or
 // the list of permits, and limit watches the number of permits. A nil channel means that the watch is not
 // set.
-type semaphoreWatches struct{ taken, number <-chan ops.Event }
+type waitWatches struct{ holders, limit <-chan ops.Event }
 
 // watch sets any watches that are nil and reads the state that they cover.
-func (s *semaphore) watch(ctx context.Context, entry *queueEntry, on *semaphoreWatches) (err error) {
-	if on.number == nil {
+func (s *semaphore) watch(ctx context.Context, entry *queueEntry, watches *waitWatches) (err error) {
+	if watches.limit == nil {
 		var data []byte
-		if data, _, on.number, err = s.c.GetW(ctx, s.path); err == nil {
+		if data, _, watches.limit, err = s.c.GetW(ctx, s.path); err == nil {
 			var n int
 			if n, err = s.parseLimit(data); n > 0 {
 				s.n = n
 			}
 		}
 	}
-	if on.taken == nil && err == nil {
-		entry.names, _, on.taken, err = s.c.ChildrenW(ctx, entry.path)
+	if watches.holders == nil && err == nil {
+		entry.names, _, watches.holders, err = s.c.ChildrenW(ctx, entry.path)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		return lease.ErrDeleted

@@ -25,7 +25,7 @@ var errHasPermit = errors.New("the id has a permit")
 var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
 
 // persistentPermitPrefix returns the znode name of id's permit, without the sequence number.
-func takenPrefix(id string) string {
+func persistentPermitPrefix(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return fmt.Sprintf("taken-%x-lease-", sum[:12])
 }
@@ -48,7 +48,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 	opts.Data = []byte(id)
 	s, end := r.begin(c, path, opts)
 	defer end()
-	s.taken = takenPrefix(id)
+	s.permitPrefix = persistentPermitPrefix(id)
 	for {
 		err := s.takeOnce(ctx)
 		switch {
@@ -57,7 +57,7 @@ func (r *PermitRequest) Take(ctx context.Context, c *ops.Conn, path, id string, 
 		case errors.Is(err, errMayHavePermit):
 			return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 		case !errors.Is(err, lease.ErrDeleted):
-			return false, causeOrErr(ctx, path, err)
+			return false, wrapLockError(ctx, path, err)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.c.SessionTimeout())
 	defer cancel()
 	node := h.Node()
-	taken := ops.Join(ops.Parent(node), s.taken+node[strings.LastIndexByte(node, '-')+1:])
+	taken := ops.Join(ops.Parent(node), s.permitPrefix+node[strings.LastIndexByte(node, '-')+1:])
 	swap := []wire.MultiOp{ops.CreateOp(taken, s.opts.Data, ops.CreateOptions{}), ops.DeleteOp(node, ops.Any)}
 	unanswered := false
 	_, err := retry(ctx, func() (any, error) {
@@ -109,14 +109,14 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 
 // permitPollInterval is how often a queued waiter checks whether another process has acquired a permit for
 // the same ID. A watch would wake all waiters on every release.
-const takenPoll = time.Second
+const permitPollInterval = time.Second
 
 // untilTaken returns a context that is canceled with errHasPermit once the request's ID holds a permit.
 func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var polling sync.WaitGroup
 	polling.Go(func() { // exits when ctx is done
-		for s.taken != "" && await.Pause(ctx, takenPoll) {
+		for s.permitPrefix != "" && await.Pause(ctx, permitPollInterval) {
 			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // the wait itself reports a failure
 			if slices.ContainsFunc(names, s.isTaken) {
 				cancel(errHasPermit)
@@ -146,7 +146,7 @@ func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) 
 
 // isTaken reports whether a znode is the permit of the request's id.
 func (s *semaphore) isTaken(name string) bool {
-	return s.taken != "" && strings.HasPrefix(name, s.taken)
+	return s.permitPrefix != "" && strings.HasPrefix(name, s.permitPrefix)
 }
 
 // GivePermit releases the permit that [TakePermit] has taken for an id. It returns false if there is none.
@@ -154,7 +154,7 @@ func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error)
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}
 	}
-	s := &semaphore{c: c, path: path, taken: takenPrefix(id)}
+	s := &semaphore{c: c, path: path, permitPrefix: persistentPermitPrefix(id)}
 	nodes, err := s.takenNodes(ctx)
 	if err != nil || len(nodes) == 0 {
 		return false, err

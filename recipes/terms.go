@@ -69,7 +69,7 @@ func (h *Held) Settle(ctx context.Context) error {
 		}
 	}
 	for _, path := range h.paths {
-		switch err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.who)); {
+		switch err := h.putIfHeld(ctx, path+heldSuffix, []byte(h.clientName)); {
 		case errors.Is(err, ops.ErrFenced):
 			return deletedBeforeStart(err)
 		case err != nil:

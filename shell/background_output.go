@@ -28,14 +28,14 @@ type backgroundOutput struct {
 // Beside returns the writer for background output, which is printed without disturbing the line being edited.
 // It is safe for concurrent use until the shell exits.
 func (s *Shell) Beside() io.Writer {
-	s.once.Do(func() { s.beside = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
-	return s.beside
+	s.once.Do(func() { s.background = &backgroundOutput{out: s.Out, flushed: make(chan struct{})} })
+	return s.background
 }
 
 // HoldBeside buffers the output of [Shell.Beside] until release is called.
 func (s *Shell) HoldBeside() (release func()) {
 	s.Beside()
-	w := s.beside
+	w := s.background
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.holds++

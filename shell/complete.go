@@ -39,9 +39,9 @@ type completer struct {
 	mu          sync.Mutex
 	pendingLine string // the line of the pending request, or ""
 	cancel      context.CancelFunc
-	lateAnswer  *answer // a result that arrived after the line was drawn
-	outdated    bool    // the shown suggestions must be computed again
-	hidden      bool    // show nothing until the next key
+	lateResult  *completionResult // a result that arrived after the line was drawn
+	outdated    bool              // the shown suggestions must be computed again
+	hidden      bool              // show nothing until the next key
 
 	// The suggestions on the screen. The editor keeps the index of the selected one, so the list must not
 	// change while one is selected.
@@ -51,7 +51,7 @@ type completer struct {
 }
 
 // completionResult contains the suggestions for a line.
-type answer struct {
+type completionResult struct {
 	line string
 	list []Suggestion
 }
@@ -62,7 +62,7 @@ func newCompleter(ctx context.Context, ask func(context.Context, []string) []Sug
 
 // reset discards the suggestions and cancels the pending request, because running a command may invalidate
 // them.
-func (c *completer) forget() {
+func (c *completer) reset() {
 	c.cancelPending()
 	c.shownFor, c.shown, c.sourceSuggestions = "", nil, nil
 }
@@ -88,7 +88,7 @@ func (c *completer) cancelPending() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cancel()
-	c.pendingLine, c.lateAnswer, c.outdated, c.hidden = "", nil, false, false
+	c.pendingLine, c.lateResult, c.outdated, c.hidden = "", nil, false, false
 }
 
 // awaitIdle waits until no call to Complete is running. It returns false if ctx is done.
@@ -103,12 +103,12 @@ func (c *completer) awaitIdle(ctx context.Context) bool {
 
 // close cancels the pending request and waits for it to return.
 func (c *completer) close() {
-	c.forget()
+	c.reset()
 	c.wg.Wait()
 }
 
-// selects reports whether a key may have selected a suggestion.
-func selects(key prompt.Key) bool {
+// isSelectionKey reports whether a key may have selected a suggestion.
+func isSelectionKey(key prompt.Key) bool {
 	return key == prompt.Tab || key == prompt.BackTab || key == prompt.Up || key == prompt.Down
 }
 
@@ -117,20 +117,20 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := doc.TextBeforeCursor()
 	if line != c.shownFor {
 		c.shownFor, c.shown, c.sourceSuggestions = line, nil, nil
-	} else if c.shown != nil && (selects(doc.LastKeyStroke()) || !c.isOutdated()) {
+	} else if c.shown != nil && (isSelectionKey(doc.LastKeyStroke()) || !c.isOutdated()) {
 		return c.shown
 	}
 	if doc.LastKeyStroke() == prompt.Ignore && c.isHidden() {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
-	words, raw := unfinished(line)
+	words, raw := splitPartial(line)
 	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && doc.LastKeyStroke() != prompt.Tab) {
 		c.cancelPending()
 		return nil
 	}
 	if list, ok := c.find(line, words); ok {
-		c.shown, c.sourceSuggestions = suggests(list, raw)
+		c.shown, c.sourceSuggestions = toMenu(list, raw)
 	}
 	return c.shown
 }
@@ -139,7 +139,7 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 func (c *completer) isOutdated() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.outdated || c.lateAnswer != nil
+	return c.outdated || c.lateResult != nil
 }
 
 // isHidden reports whether the suggestions are hidden until the next key.
@@ -150,7 +150,7 @@ func (c *completer) isHidden() bool {
 }
 
 // isPending reports whether a request for line is pending.
-func (c *completer) isAsked(line string) bool {
+func (c *completer) isPending(line string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.pendingLine != "" && c.pendingLine == line
@@ -159,18 +159,18 @@ func (c *completer) isAsked(line string) bool {
 // find returns the suggestions for a line if they are known or come within keyTimeout.
 func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
-	lateAnswer, pending := c.lateAnswer, c.pendingLine == line && line != "" && !c.outdated
+	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.outdated
 	c.mu.Unlock()
 	switch {
-	case lateAnswer != nil && lateAnswer.line == line:
+	case lateResult != nil && lateResult.line == line:
 		c.mu.Lock()
-		c.lateAnswer = nil
+		c.lateResult = nil
 		outdated := c.outdated
 		c.mu.Unlock()
 		if outdated { // the wake-ups for the result and for a later invalidation may have been coalesced
 			c.wake()
 		}
-		return lateAnswer.list, true
+		return lateResult.list, true
 	case pending:
 		return nil, false
 	}
@@ -212,7 +212,7 @@ func (c *completer) startRequest(line string, words []string) *completionRequest
 		}
 		list := c.ask(ctx, words)
 		<-c.callToken
-		if c.storeAnswer(ctx, q, line, list) {
+		if c.storeResult(ctx, q, line, list) {
 			c.wake()
 		}
 	})
@@ -234,7 +234,7 @@ func (c *completer) acquireToken(ctx context.Context) bool {
 }
 
 // storeResult stores a request's result unless it was cancelled. It reports whether the editor must redraw.
-func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line string, list []Suggestion) (wake bool) {
+func (c *completer) storeResult(ctx context.Context, q *completionRequest, line string, list []Suggestion) (wake bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if ctx.Err() != nil {
@@ -244,7 +244,7 @@ func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line 
 	c.pendingLine = ""
 	c.cancel() // releases the context
 	if q.abandoned {
-		c.lateAnswer = &answer{line, list}
+		c.lateResult = &completionResult{line, list}
 	}
 	return q.abandoned
 }
@@ -255,7 +255,7 @@ func (c *completer) storeAnswer(ctx context.Context, q *completionRequest, line 
 //
 // Suggestions with control characters are dropped: they cannot be typed and must not reach the terminal.
 // Suggestions that do not start with the word are used only if there are no others.
-func suggests(list []Suggestion, raw string) (texts []prompt.Suggest, meant []Suggestion) {
+func toMenu(list []Suggestion, raw string) (texts []prompt.Suggest, sources []Suggestion) {
 	cut := strings.LastIndexByte(raw, ' ') + 1
 	var others []prompt.Suggest
 	var near []Suggestion
@@ -265,7 +265,7 @@ func suggests(list []Suggestion, raw string) (texts []prompt.Suggest, meant []Su
 		}
 		if text, ok := completeTyped(raw, s.Text); ok {
 			texts = append(texts, prompt.Suggest{Text: text[cut:], Description: printable(s.Description)})
-			meant = append(meant, s)
+			sources = append(sources, s)
 		} else if len(texts) == 0 && !strings.ContainsAny(raw, `'"\`) {
 			others = append(others, prompt.Suggest{Text: text, Description: printable(s.Description)})
 			near = append(near, s)
@@ -274,7 +274,7 @@ func suggests(list []Suggestion, raw string) (texts []prompt.Suggest, meant []Su
 	if len(texts) == 0 {
 		return others, near
 	}
-	return texts, meant
+	return texts, sources
 }
 
 // commonPart returns the text to append to line to reach the common prefix of its suggestions. It returns ""
@@ -291,7 +291,7 @@ func (c *completer) commonPart(line string) string {
 		}
 	}
 	common = strings.TrimRight(common, ";") // whether it needs a backslash depends on what follows
-	_, raw := unfinished(line)
+	_, raw := splitPartial(line)
 	text, _, ok := continueTyped(raw, common)
 	if rest, continues := strings.CutPrefix(text, raw); ok && continues && common != "" {
 		return rest

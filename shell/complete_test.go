@@ -76,7 +76,7 @@ func TestOldSuggestionsAreNotDrawn(t *testing.T) {
 	}, func() { t.Error("woken") })
 	defer c.close()
 	c.suggest(document("slow"))
-	if !c.isAsked("slow") {
+	if !c.isPending("slow") {
 		t.Error("nothing is asked")
 	}
 	<-began                  // a question that is cancelled before its turn is never asked
@@ -166,7 +166,7 @@ func TestSuggests(t *testing.T) {
 		{"", "a\u009bb", nil},
 	} {
 		var got []string
-		all, _ := suggests([]Suggestion{{Text: k.text, Description: "x\ay"}}, k.raw)
+		all, _ := toMenu([]Suggestion{{Text: k.text, Description: "x\ay"}}, k.raw)
 		for _, s := range all {
 			got = append(got, s.Text)
 			if s.Description != "x\ufffdy" {
@@ -199,7 +199,7 @@ func FuzzComplete(f *testing.F) {
 		if got, err := Split(text); ok && (err != nil || !slices.Equal(got, []string{word})) {
 			t.Fatalf("%q %q: %q is %q %v", raw, word, text, got, err)
 		}
-		if words, last = unfinished(raw); last != raw || len(words) != 1 {
+		if words, last = splitPartial(raw); last != raw || len(words) != 1 {
 			return
 		}
 		word = words[0] + rest
@@ -221,19 +221,19 @@ func TestWhatTabTypesIsReadAsThePath(t *testing.T) {
 			for range 1 + random.IntN(3) {
 				path += parts[random.IntN(len(parts))]
 			}
-			_, raw := unfinished(line)
+			_, raw := splitPartial(line)
 			if random.IntN(2) == 0 {
 				c := completer{shownFor: line}
-				c.shown, c.sourceSuggestions = suggests([]Suggestion{{Text: path + "x"}, {Text: path + "y"}}, raw)
+				c.shown, c.sourceSuggestions = toMenu([]Suggestion{{Text: path + "x"}, {Text: path + "y"}}, raw)
 				if common := c.commonPart(line); common != "" && !strings.HasSuffix(path, ";") {
 					line += common + "x"
 				} else if !strings.HasSuffix(path, ";") {
 					t.Fatalf("%s: Tab does not type the rest of %s", line, path)
 				}
 				path += "x"
-				_, raw = unfinished(line)
+				_, raw = splitPartial(line)
 			}
-			shown, _ := suggests([]Suggestion{{Text: path}}, raw)
+			shown, _ := toMenu([]Suggestion{{Text: path}}, raw)
 			if len(shown) != 1 {
 				t.Fatalf("%s: %s is not suggested", line, path)
 			}

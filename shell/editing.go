@@ -126,11 +126,11 @@ func (e *editor) moveDown(b *prompt.Buffer) {
 // insertLastArgument inserts the last word of the previous line. Each repetition goes one line back.
 func (e *editor) insertLastArgument(b *prompt.Buffer) {
 	if e.afterAlt == "" || e.afterAlt != b.Text() || !strings.HasSuffix(b.Document().TextBeforeCursor(), e.argument) {
-		e.argument, e.argumentAt = "", len(e.typed.lines)
+		e.argument, e.argumentAt = "", len(e.history.lines)
 	}
 	for e.argumentAt > 0 {
 		e.argumentAt--
-		l := lexer{line: e.typed.lines[e.argumentAt], rules: typed}
+		l := lexer{line: e.history.lines[e.argumentAt], dialect: native}
 		tokens := l.tokens()
 		for len(tokens) > 0 && tokens[len(tokens)-1].operator {
 			tokens = tokens[:len(tokens)-1]
@@ -152,13 +152,13 @@ func (e *editor) paste(b *prompt.Buffer) {
 	defer e.term.release(e.search != nil)
 	text := e.term.takePasted()
 	if len(text) > maxLine {
-		fmt.Fprintf(e.beside, "the pasted text has more than %d bytes; the line is dropped\n", maxLine)
+		fmt.Fprintf(e.background, "the pasted text has more than %d bytes; the line is dropped\n", maxLine)
 		e.term.inject(string(rune(keyInterrupt)))
 		return
 	}
 	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text) // terminals send a line break as Enter
 	if !e.continuation && e.search == nil {
-		text = pastedAfter(fromEditor(b.Document().TextBeforeCursor()), text)
+		text = quotePaste(fromEditor(b.Document().TextBeforeCursor()), text)
 	}
 	b.InsertText(toEditor(text), false, true)
 }
@@ -182,7 +182,7 @@ func (e *editor) offerHistory(begin string) {
 	begin = fromEditor(begin)
 	var lines []string
 	last := ""
-	for _, line := range e.typed.lines {
+	for _, line := range e.history.lines {
 		if strings.HasPrefix(line, begin) && line != last {
 			lines = append(lines, toEditor(line))
 			last = line
@@ -203,7 +203,7 @@ func restOfName(doc *prompt.Document) string {
 	if at == len(doc.Text) {
 		return ""
 	}
-	l := lexer{line: doc.Text, rules: typed}
+	l := lexer{line: doc.Text, dialect: native}
 	for _, t := range l.tokens() {
 		if t.operator || at < t.from || at >= t.to {
 			continue

@@ -43,7 +43,7 @@ type editor struct {
 	dropped      bool   // Ctrl-C has dropped the statement
 	stopping     bool   // Ctrl-Z was pressed
 	accepted     string // the line after a single suggestion is accepted
-	follow       string // text to insert after the accepted suggestion
+	suffix       string // text to insert after the accepted suggestion
 	tabbed       string // the line when Tab was pressed, if its suggestions were still pending
 	recalledLine string // the expansion of !! or !N, which prefills the next line
 	size         prompt.WinSize
@@ -62,8 +62,8 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionParser(term),
 		prompt.OptionWriter(e.writer),
 		prompt.OptionLivePrefix(func() (string, bool) { return e.prefix, true }),
-		prompt.OptionPrefixTextColor(ofPrompt),
-		prompt.OptionInputTextColor(ofLine),
+		prompt.OptionPrefixTextColor(promptMarker),
+		prompt.OptionInputTextColor(lineMarker),
 		prompt.OptionAddKeyBind(
 			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.entered = true }},
 			prompt.KeyBind{Key: prompt.F23, Fn: e.leaveLine},
@@ -105,11 +105,11 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		e.edited, e.recalledLine = toEditor(e.recalledLine), ""
 		e.term.inject(editedKey)
 	}
-	defer e.beside.setInterrupt(nil)
+	defer e.background.setInterrupt(nil)
 	for {
-		e.beside.setInterrupt(func() { e.term.inject(leaveKey) })
+		e.background.setInterrupt(func() { e.term.inject(leaveKey) })
 		e.entered, e.leaving = false, false
-		e.renewPrompt()
+		e.updatePrompt()
 		e.size = *e.term.GetWinSize()
 		e.fitMenu(e.text)
 		e.writer.hint, e.writer.columns, e.writer.atEnd = "", int(e.size.Col), false
@@ -135,8 +135,8 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	}
 }
 
-// renewPrompt updates the prompt.
-func (e *editor) renewPrompt() {
+// updatePrompt updates the prompt.
+func (e *editor) updatePrompt() {
 	e.normalPrompt = ""
 	if e.Prompt != nil {
 		e.normalPrompt = e.Prompt()
@@ -151,15 +151,15 @@ func (e *editor) renewPrompt() {
 }
 
 // styled returns the prompt, the typed line or a suggestion with its colours.
-func (e *editor) styled(of prompt.Color, text string) palette.Text {
+func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	switch {
-	case !palette.Wanted(os.Getenv):
-	case of == ofPrompt && e.dangerous:
+	case !palette.Enabled(os.Getenv):
+	case marker == promptMarker && e.dangerous:
 		return palette.Danger.Text(text)
 	case e.FindCommand == nil || e.search != nil || e.continuation:
-	case of == ofPrompt:
+	case marker == promptMarker:
 		return highlightPrompt(text)
-	case of == ofSuggestion:
+	case marker == suggestionMarker:
 		return e.menuStyles[strings.Trim(text, " ")].Text(text)
 	default:
 		return e.highlight(fromEditor(text)).Map(toEditor)
@@ -197,7 +197,7 @@ func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
 		return nil
 	}
 	list := e.completer.suggest(doc)
-	if line := doc.TextBeforeCursor(); e.tabbed != "" && !e.completer.isAsked(e.tabbed) {
+	if line := doc.TextBeforeCursor(); e.tabbed != "" && !e.completer.isPending(e.tabbed) {
 		if e.tabbed == line && list != nil {
 			e.term.inject(tabKey)
 		}
@@ -282,7 +282,7 @@ func (e *editor) firstTab(b *prompt.Buffer) {
 		return
 	}
 	line := b.Document().TextBeforeCursor()
-	if e.search == nil && e.completer.isAsked(line) {
+	if e.search == nil && e.completer.isPending(line) {
 		e.tabbed = line
 		e.term.delayKeys()
 		return
@@ -305,14 +305,14 @@ func (e *editor) tab(b *prompt.Buffer) {
 	e.accepted = line[:strings.LastIndexByte(line, ' ')+1] + text
 	switch s := e.completer.sourceSuggestions[0]; {
 	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
-		e.follow = ""
+		e.suffix = ""
 	case s.Parent:
-		e.follow = "/"
+		e.suffix = "/"
 		e.term.swallowSlash()
 	case s.Open:
-		e.follow = ""
+		e.suffix = ""
 	default:
-		e.follow = " "
+		e.suffix = " "
 	}
 	e.term.inject(acceptKey)
 }
@@ -330,11 +330,11 @@ func (e *editor) dropStatement(*prompt.Buffer) {
 func (e *editor) accept(b *prompt.Buffer) {
 	line := b.Document().TextBeforeCursor()
 	if line == e.accepted && line != "" && b.Document().TextAfterCursor() == "" {
-		if raw, form := beforeSlash(line); e.follow == "/" && form != raw {
+		if raw, form := beforeSlash(line); e.suffix == "/" && form != raw {
 			b.DeleteBeforeCursor(utf8.RuneCountInString(raw))
 			b.InsertText(form, false, true)
 		}
-		b.InsertText(e.follow, false, true)
+		b.InsertText(e.suffix, false, true)
 	}
 	if strings.HasSuffix(line, "/") && strings.HasPrefix(b.Document().TextAfterCursor(), "/") {
 		b.Delete(1)

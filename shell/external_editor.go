@@ -12,8 +12,8 @@ import (
 // editExternally lets the user change the typed line in $VISUAL or $EDITOR. The result replaces the line, and
 // runs only after Enter.
 func (e *editor) editExternally(ctx context.Context) {
-	e.beside.setInterrupt(nil)
-	e.completer.forget()
+	e.background.setInterrupt(nil)
+	e.completer.reset()
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
 	if e.System == nil || !e.completer.awaitIdle(ctx) {

@@ -18,7 +18,7 @@ func (s *Shell) highlight(line string) palette.Text {
 	if len(line) > maxHighlighted {
 		return palette.Text{Plain: line}
 	}
-	l := lexer{line: line, rules: typed}
+	l := lexer{line: line, dialect: native}
 	h := highlighter{Shell: s, text: palette.Text{Plain: line}}
 	after := "" // the operator before the command
 	for tokens := l.tokens(); len(tokens) > 0; {
@@ -82,11 +82,11 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 	for i, t := range tokens {
 		h.skipTo(t.from)
 		switch raw := h.text.Plain[t.from:t.to]; {
-		case ours && h.isRefused(t):
+		case ours && h.isInvalid(t):
 			h.add(t.to, palette.Bad)
 		case names[i] != palette.Plain:
 			h.add(t.to, names[i])
-		case t.here, raw == "$?":
+		case t.hereDoc, raw == "$?":
 			h.add(t.to, palette.Operator)
 		case raw == "--", !flagsEnded && flagName().MatchString(raw):
 			flagsEnded = raw == "--"
@@ -124,7 +124,7 @@ func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 
 // isInvalid reports whether t has a syntax error, other than an unfinished construct or a trailing ";" that a
 // command may still follow.
-func (h *highlighter) isRefused(t token) bool {
+func (h *highlighter) isInvalid(t token) bool {
 	return t.err != nil && t.err.more == "" && strings.TrimSpace(h.text.Plain[t.to:]) != ";"
 }
 

@@ -16,11 +16,11 @@ type hint struct{ typed, rest string }
 // updateHint finds the hint for the line that is about to be drawn.
 func (e *editor) updateHint(doc prompt.Document) {
 	e.hint, e.writer.hint = hint{}, ""
-	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.recalled || selects(doc.LastKeyStroke()) {
+	if doc.Text == "" || doc.TextAfterCursor() != "" || e.search != nil || e.continuation || e.recalled || isSelectionKey(doc.LastKeyStroke()) {
 		return
 	}
 	typed := fromEditor(doc.Text)
-	for _, line := range slices.Backward(e.typed.lines) {
+	for _, line := range slices.Backward(e.history.lines) {
 		if rest, ok := strings.CutPrefix(line, typed); ok {
 			columns := int(e.size.Col)
 			e.hint = hint{doc.Text, toEditor(rest)}

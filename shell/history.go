@@ -39,15 +39,15 @@ func openHistory(file string, fail func(error)) *history {
 	}
 	var err error
 	if h.file, err = resolve(file); err != nil {
-		h.giveUp(err)
+		h.disableSaving(err)
 		return h
 	}
-	f, err := openOurs(h.file, os.O_RDONLY)
+	f, err := openOwned(h.file, os.O_RDONLY)
 	if errors.Is(err, fs.ErrNotExist) {
 		return h
 	}
 	if err != nil {
-		h.giveUp(err)
+		h.disableSaving(err)
 		return h
 	}
 	cut := false
@@ -68,17 +68,17 @@ func openHistory(file string, fail func(error)) *history {
 	return h
 }
 
-// giveUp stops storing lines, and reports the reason.
-func (h *history) giveUp(err error) {
+// disableSaving stops storing lines, and reports the reason.
+func (h *history) disableSaving(err error) {
 	h.file = ""
 	if h.fail != nil {
 		h.fail(err)
 	}
 }
 
-// errNotOurs means that the history is not a regular file of this user, but a device, a pipe, or a file or
+// errNotOwned means that the history is not a regular file of this user, but a device, a pipe, or a file or
 // link of another user. As root, a shell could otherwise overwrite any file through such a link.
-var errNotOurs = errors.New("not a regular file of this user")
+var errNotOwned = errors.New("not a regular file of this user")
 
 // resolve follows symbolic links, for example into a dotfiles directory. Every link must belong to the
 // current user.
@@ -93,7 +93,7 @@ func resolve(file string) (string, error) {
 		case info.Mode()&fs.ModeSymlink == 0:
 			return file, nil
 		case !userdir.Owns(info):
-			return "", &fs.PathError{Op: "open", Path: file, Err: errNotOurs}
+			return "", &fs.PathError{Op: "open", Path: file, Err: errNotOwned}
 		}
 		to, err := os.Readlink(file)
 		if err != nil {
@@ -107,15 +107,15 @@ func resolve(file string) (string, error) {
 	return "", &fs.PathError{Op: "open", Path: file, Err: errors.New("too many links")}
 }
 
-// openOurs opens a regular file that belongs to the user of this process.
-func openOurs(file string, flag int) (*os.File, error) {
+// openOwned opens a regular file that belongs to the user of this process.
+func openOwned(file string, flag int) (*os.File, error) {
 	f, err := os.OpenFile(file, flag|noFollow|noWait, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || !userdir.Owns(info) {
 		_ = f.Close() // nothing was written
-		return nil, &fs.PathError{Op: "open", Path: file, Err: errNotOurs}
+		return nil, &fs.PathError{Op: "open", Path: file, Err: errNotOwned}
 	}
 	return f, nil
 }
@@ -134,9 +134,9 @@ func (h *history) add(line string) {
 		return
 	}
 	_ = os.MkdirAll(filepath.Dir(h.file), 0o700) // if it fails, opening the file fails too
-	f, err := openOurs(h.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND)
+	f, err := openOwned(h.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND)
 	if err != nil {
-		h.giveUp(err)
+		h.disableSaving(err)
 		return
 	}
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {
@@ -144,7 +144,7 @@ func (h *history) add(line string) {
 	}
 	_, err = f.WriteString(storedForm(line))
 	if err := errors.Join(err, f.Close()); err != nil {
-		h.giveUp(err)
+		h.disableSaving(err)
 	}
 }
 

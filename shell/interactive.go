@@ -18,18 +18,18 @@ import (
 // The line editor requires a capable terminal, and Out must be os.Stdout because go-prompt writes only there.
 // Otherwise lines are read without an editor.
 func (s *Shell) Interactive(ctx context.Context) int {
-	s.typed = openHistory(s.History, s.noHistory)
+	s.history = openHistory(s.History, s.warnNoHistory)
 	term, ok := s.editable()
 	if !ok {
 		return s.runWithoutEditor(ctx)
 	}
 	defer term.close()
 	s.Beside()
-	s.beside.busy = s.Busy
+	s.background.busy = s.Busy
 	e := newEditor(ctx, s, term)
 	defer e.completer.close()
-	s.shown.Store(e.completer)
-	defer s.shown.Store(nil)
+	s.activeCompleter.Store(e.completer)
+	defer s.activeCompleter.Store(nil)
 	defer s.listen(ctx, e.handleSignal)()
 	return e.loop(ctx)
 }
@@ -62,12 +62,12 @@ func (e *editor) loop(ctx context.Context) int {
 		if !more {
 			return e.exitStatus()
 		}
-		e.completer.forget()
+		e.completer.reset()
 		// A recalled line is shown for confirmation instead of run. Lines with secrets are not in the
 		// history, so !! may not be the line that ran last.
-		switch recalled, err := recall(line, e.typed.lines); {
+		switch recalled, err := recall(line, e.history.lines); {
 		case err != nil:
-			e.last = e.fail(err)
+			e.lastStatus = e.fail(err)
 		case recalled != "":
 			e.recalledLine = recalled
 		default:

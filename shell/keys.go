@@ -40,8 +40,8 @@ const (
 
 // These sequences turn bracketed paste mode on and off.
 const (
-	markPastes   = "\x1b[?2004h"
-	unmarkPastes = "\x1b[?2004l"
+	enableBracketedPaste  = "\x1b[?2004h"
+	disableBracketedPaste = "\x1b[?2004l"
 )
 
 // A terminal in bracketed paste mode puts these marks around pasted text.
@@ -76,13 +76,13 @@ const (
 
 // keyDecoder splits terminal input into keys. go-prompt would treat all bytes from one read as a single key,
 // even several pasted lines.
-type keys struct {
+type keyDecoder struct {
 	pending    []byte
 	afterCtrlX bool
 }
 
 // add appends input.
-func (k *keys) add(b []byte) {
+func (k *keyDecoder) add(b []byte) {
 	const kept = maxLine + longestEscape // enough to see that a pasted text is too long
 	if n := len(k.pending); n > kept+len(pasteEnd) && k.inPaste() {
 		k.pending = append(k.pending[:kept], k.pending[n-len(pasteEnd):]...)
@@ -91,19 +91,19 @@ func (k *keys) add(b []byte) {
 }
 
 // inPaste reports whether the next key is a pasted text that has not ended yet.
-func (k *keys) inPaste() bool {
+func (k *keyDecoder) inPaste() bool {
 	return bytes.HasPrefix(k.pending, []byte(pasteBegin)) && !bytes.Contains(k.pending, []byte(pasteEnd))
 }
 
 // pasted returns pasteBegin and the whole pasted text as one key, or nil if the paste is incomplete. Ctrl-C
 // aborts a paste whose end marker never arrives.
-func (k *keys) pasted(late bool) []byte {
+func (k *keyDecoder) pasted(timedOut bool) []byte {
 	key, rest, ended := bytes.Cut(k.pending, []byte(pasteEnd))
 	switch {
 	case ended:
 		k.pending = rest
 		return key
-	case late && key[len(key)-1] == keyInterrupt:
+	case timedOut && key[len(key)-1] == keyInterrupt:
 		k.pending = nil
 		return []byte{keyInterrupt}
 	}
@@ -113,13 +113,13 @@ func (k *keys) pasted(late bool) []byte {
 // next returns the next key: a control character, an escape sequence, or a run of printable characters. It
 // returns nil if the key is incomplete, since an escape sequence may span reads. If timedOut is set, no more
 // bytes are expected, and an incomplete sequence counts as a key, such as Escape.
-func (k *keys) next(late bool) []byte {
+func (k *keyDecoder) next(timedOut bool) []byte {
 	for {
 		if bytes.HasPrefix(k.pending, []byte(pasteBegin)) {
-			return k.pasted(late)
+			return k.pasted(timedOut)
 		}
 		n := keyLen(k.pending)
-		if n == 0 && late {
+		if n == 0 && timedOut {
 			n = len(k.pending)
 		}
 		if n == 0 {

@@ -12,15 +12,15 @@ import (
 )
 
 // dialect selects the lexing rules.
-type rules int
+type dialect int
 
 const (
 	// posix splits like sh, but without expansions.
-	posix rules = iota
+	posix dialect = iota
 	// native is this shell's syntax. An unambiguous line means the same as in sh. Text that sh would alter,
 	// such as a JSON value or a Windows path, is either kept as one literal word or rejected with a suggested
 	// quoting.
-	typed
+	native
 )
 
 // token is a word of a line, or an operator.
@@ -30,25 +30,25 @@ type token struct {
 	operator bool
 	quote    string       // the quote that is still open at the end of the line: ' or " or $'
 	err      *SyntaxError // why the word is invalid
-	here     bool         // the token starts a here-document, and text is its delimiter
+	hereDoc  bool         // the token starts a here-document, and text is its delimiter
 	body     string       // the here-document's content
-	glued    []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
+	unspaced []int        // line offsets of unquoted operator characters in the word, up to maxUnspaced
 }
 
 // operators separate commands or redirect their output.
 var operators = map[string]bool{">": true, ">>": true, "<": true, "|": true, "||": true, "&": true, "&&": true, ";": true}
 
 // maxDelimiter limits the bytes scanned for a here-document's "<<DELIMITER".
-const maxMark = 80
+const maxDelimiter = 80
 
 // lexer splits one line.
 type lexer struct {
-	line          string
-	rules         rules
-	noJSON        int  // do not retry JSON parsing before this offset
-	endsInComment bool // the line ends with a comment
-	all           []token
-	here          []int // indexes of here-document tokens whose bodies are still unread
+	line            string
+	dialect         dialect
+	noJSON          int  // do not retry JSON parsing before this offset
+	endsInComment   bool // the line ends with a comment
+	all             []token
+	pendingHereDocs []int // indexes of here-document tokens whose bodies are still unread
 }
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' || c == '\n' || c == '\r' }
@@ -58,16 +58,16 @@ func (l *lexer) tokens() []token {
 	for i := 0; i < len(l.line); {
 		c := l.line[i]
 		switch first := len(l.all) == 0 || l.all[len(l.all)-1].operator; {
-		case c == '\n' && l.rules == typed:
+		case c == '\n' && l.dialect == native:
 			l.all = append(l.all, token{text: "\n", from: i, to: i + 1, operator: true})
-			i = l.bodies(i + 1)
+			i = l.readHereDocs(i + 1)
 		case isBlank(c):
 			i++
-		case l.rules == typed && strings.HasPrefix(l.line[i:], "\\\n"): // line continuation
+		case l.dialect == native && strings.HasPrefix(l.line[i:], "\\\n"): // line continuation
 			i += 2
-		case c == '#' && l.comment(i, first):
+		case c == '#' && l.startsComment(i, first):
 			end := strings.IndexByte(l.line[i:], '\n')
-			if end < 0 || l.rules == posix {
+			if end < 0 || l.dialect == posix {
 				l.endsInComment = true
 				return l.all
 			}
@@ -78,7 +78,7 @@ func (l *lexer) tokens() []token {
 			i = t.to
 		}
 	}
-	l.bodies(len(l.line))
+	l.readHereDocs(len(l.line))
 	return l.all
 }
 
@@ -87,8 +87,8 @@ var hereDocument = lazyregexp.New(`^<<(?:(\w+)|'(\w+)'|"(\w+)")(?:\s|;\s|;?$)`)
 
 // readHereDocs reads the pending here-document bodies starting at offset i, and returns the offset after
 // them.
-func (l *lexer) bodies(i int) int {
-	for _, at := range l.here {
+func (l *lexer) readHereDocs(i int) int {
+	for _, at := range l.pendingHereDocs {
 		t := &l.all[at]
 		for start, end := i, t.text+"\n"; ; {
 			line, _, more := strings.Cut(l.line[i:], "\n")
@@ -104,15 +104,15 @@ func (l *lexer) bodies(i int) int {
 			i += len(line) + 1
 		}
 	}
-	l.here = nil
+	l.pendingHereDocs = nil
 	return i
 }
 
 // startsComment reports whether the # at offset i begins a comment. In argument position, a # without a
 // following space may be a value such as a colour or URL fragment. It is lexed as a word and rejected as
 // ambiguous.
-func (l *lexer) comment(i int, first bool) bool {
-	return l.rules == posix || first || i+1 == len(l.line) || isBlank(l.line[i+1])
+func (l *lexer) startsComment(i int, first bool) bool {
+	return l.dialect == posix || first || i+1 == len(l.line) || isBlank(l.line[i+1])
 }
 
 // word reads the word at offset from.
@@ -120,20 +120,20 @@ func (l *lexer) word(from int, first bool) token {
 	if to := l.jsonEnd(from); to > 0 {
 		return token{text: l.line[from:to], from: from, to: to}
 	}
-	if m := hereDocument().FindStringSubmatch(l.line[from:min(len(l.line), from+maxMark)]); m != nil && l.rules == typed {
-		l.here = append(l.here, len(l.all))
-		return token{text: m[1] + m[2] + m[3], from: from, to: from + len(strings.TrimRight(m[0], "; \t\r\n")), here: true}
+	if m := hereDocument().FindStringSubmatch(l.line[from:min(len(l.line), from+maxDelimiter)]); m != nil && l.dialect == native {
+		l.pendingHereDocs = append(l.pendingHereDocs, len(l.all))
+		return token{text: m[1] + m[2] + m[3], from: from, to: from + len(strings.TrimRight(m[0], "; \t\r\n")), hereDoc: true}
 	}
-	if op := redirection(l.line[from:]); op != "" && l.rules == typed {
+	if op := redirection(l.line[from:]); op != "" && l.dialect == native {
 		return token{text: op, from: from, to: from + len(op), operator: true}
 	}
 	w := wordReader{lexer: l, from: from, at: from, first: first, misplaced: -1}
 	w.read()
-	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, glued: w.glued}
+	t := token{text: w.text.String(), from: from, to: w.at, quote: w.quote, unspaced: w.unspaced}
 	raw := l.line[from:w.at]
-	if l.rules == typed {
+	if l.dialect == native {
 		t.operator = operators[raw]
-		t.text, t.err = w.meaning(t.text)
+		t.text, t.err = w.interpret(t.text)
 		return t
 	}
 	if w.quote != "" {
@@ -164,7 +164,7 @@ func redirection(text string) string {
 // jsonEnd returns the end of the JSON object or array at offset from, or 0 if there is none. A value without
 // quotes needs no special treatment.
 func (l *lexer) jsonEnd(from int) int {
-	if l.rules != typed || from < l.noJSON || (l.line[from] != '{' && l.line[from] != '[') {
+	if l.dialect != native || from < l.noJSON || (l.line[from] != '{' && l.line[from] != '[') {
 		return 0
 	}
 	var value json.RawMessage
@@ -176,20 +176,20 @@ func (l *lexer) jsonEnd(from int) int {
 		l.noJSON = len(l.line)
 	}
 	to := from + int(d.InputOffset())
-	if err != nil || !strings.Contains(string(value), `"`) || !l.ends(to) {
+	if err != nil || !strings.Contains(string(value), `"`) || !l.isWordEnd(to) {
 		return 0
 	}
 	return to
 }
 
-// ends reports whether a word can end at offset i: before a blank, or before a semicolon and a blank.
-func (l *lexer) ends(i int) bool {
+// isWordEnd reports whether a word can end at offset i: before a blank, or before a semicolon and a blank.
+func (l *lexer) isWordEnd(i int) bool {
 	return i == len(l.line) || isBlank(l.line[i]) || l.semicolon(i)
 }
 
 // semicolon reports whether there is a semicolon at offset i that ends a command.
 func (l *lexer) semicolon(i int) bool {
-	return l.rules == typed && l.line[i] == ';' && (i+1 == len(l.line) || isBlank(l.line[i+1]))
+	return l.dialect == native && l.line[i] == ';' && (i+1 == len(l.line) || isBlank(l.line[i+1]))
 }
 
 // wordReader reads one word and records the parts that are ambiguous.
@@ -211,7 +211,7 @@ type wordReader struct {
 	misplaced         int  // offset of the first quote or backslash that may be literal, or -1
 	dangling          bool // the last character is a backslash
 
-	glued []int // as in token
+	unspaced []int // as in token
 }
 
 func (w *wordReader) read() {
@@ -224,17 +224,17 @@ func (w *wordReader) read() {
 			w.at++
 			return
 		case c == '\'' || c == '"':
-			w.section(string(c))
-		case c == '$' && strings.HasPrefix(w.line[w.at:], "$'") && (w.rules == posix || w.mayQuote()):
-			w.section("$'")
+			w.readQuoted(string(c))
+		case c == '$' && strings.HasPrefix(w.line[w.at:], "$'") && (w.dialect == posix || w.mayQuote()):
+			w.readQuoted("$'")
 		case c == '\\':
 			w.backslash()
 		default:
 			if w.closed && !(c == '/' && w.isPath()) {
 				w.misplace(w.at)
 			}
-			if strings.IndexByte(operatorBytes, c) >= 0 && len(w.glued) < maxGlued {
-				w.glued = append(w.glued, w.at)
+			if strings.IndexByte(operatorBytes, c) >= 0 && len(w.unspaced) < maxUnspaced {
+				w.unspaced = append(w.unspaced, w.at)
 			}
 			w.bare, w.closed = true, false
 			w.text.WriteByte(c)
@@ -271,8 +271,8 @@ func (w *wordReader) definesAlias() bool {
 	return n > 0 && w.all[n-1].text == "alias" && (n == 1 || w.all[n-2].operator) && w.line[w.at-1] == '='
 }
 
-// section reads a quoted part.
-func (w *wordReader) section(quote string) {
+// readQuoted reads a quoted part.
+func (w *wordReader) readQuoted(quote string) {
 	if !w.mayQuote() {
 		w.misplace(w.at)
 	}
@@ -309,7 +309,7 @@ const shellSpecial = "$`()*?[]{}~!^;&|<>#"
 func (w *wordReader) backslash() {
 	at := w.at
 	w.at++
-	if w.at == len(w.line) || (w.line[w.at] == '\n' && w.rules == typed) {
+	if w.at == len(w.line) || (w.line[w.at] == '\n' && w.dialect == native) {
 		w.dangling = true
 		return
 	}
@@ -330,15 +330,15 @@ func (w *wordReader) backslash() {
 
 // interpret returns the word's value in the native dialect, or an error if the word is incomplete or
 // ambiguous.
-func (w *wordReader) meaning(text string) (string, *SyntaxError) {
+func (w *wordReader) interpret(text string) (string, *SyntaxError) {
 	raw := w.line[w.from:w.at]
 	switch {
 	case w.quote != "" && w.misplaced < 0:
 		return text, &SyntaxError{Column: w.opened + 1, Reason: fmt.Sprintf("the quote %s is not closed", w.quote), more: strings.TrimPrefix(w.quote, "$")}
 	case w.dangling && raw == `\` && w.at == len(w.line):
-		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw), more: "\n"}
+		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw), more: "\n"}
 	case w.dangling:
-		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", form: quote(raw)}
+		return text, &SyntaxError{Column: w.at, Reason: "nothing follows the backslash", fix: quote(raw)}
 	case raw[0] == '#':
 		return text, w.ambiguous("a comment needs a space after #, and a value needs quotes", raw, "")
 	case w.misplaced >= 0, w.needlessBackslash && (w.quoted || w.usefulBackslash):
@@ -359,7 +359,7 @@ func (w *wordReader) ambiguous(reason, raw, text string) *SyntaxError {
 	if w.quote == "" && text != "" && text != raw {
 		form += " or " + quote(text)
 	}
-	return &SyntaxError{Column: max(w.misplaced, w.from) + 1, Reason: reason, form: form}
+	return &SyntaxError{Column: max(w.misplaced, w.from) + 1, Reason: reason, fix: form}
 }
 
 // unescape writes the character for an escape of $'…', given without its backslash, and returns the length of

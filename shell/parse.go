@@ -13,7 +13,7 @@ type command struct {
 	statuses   []int     // the indexes of the words that are $?
 	after      string    // condition on the previous command: && or ||, or "" for none
 	background bool      // run in the background
-	document   *string   // the here-document for stdin, or nil
+	hereDoc    *string   // the here-document for stdin, or nil
 	input      io.Reader // the output of the pipeline before it, or nil
 	system     string    // a system shell command, which reads the output of words if there are any
 }
@@ -23,7 +23,7 @@ func (c *command) empty() bool { return len(c.words) == 0 && c.system == "" }
 
 // parse splits a line into commands.
 func parse(line string) ([]command, error) {
-	l := lexer{line: line, rules: typed}
+	l := lexer{line: line, dialect: native}
 	tokens := l.tokens()
 	var all []command
 	var c command
@@ -42,9 +42,9 @@ func parse(line string) ([]command, error) {
 		case t.err != nil:
 			return nil, t.err
 		case otherStream().MatchString(line[t.from:t.to]):
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "only > and >> redirect in this shell, and a value like this needs quotes", form: quote(t.text)}
-		case t.here:
-			c.document = &t.body
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "only > and >> redirect in this shell, and a value like this needs quotes", fix: quote(t.text)}
+		case t.hereDoc:
+			c.hereDoc = &t.body
 		case !t.operator:
 			if t.text == "$?" && t.to-t.from == len(t.text) {
 				c.statuses = append(c.statuses, len(c.words))
@@ -62,7 +62,7 @@ func parse(line string) ([]command, error) {
 			}
 		default:
 			c.background = t.text == "&"
-			if c.background && (c.system != "" || c.document != nil) {
+			if c.background && (c.system != "" || c.hereDoc != nil) {
 				return nil, &SyntaxError{Column: t.from + 1, Reason: "a command with |, > or << does not run in the background"}
 			}
 			all = append(all, c)
@@ -110,8 +110,8 @@ func forSystem(line string, tokens []token, at int) (text string, last int, err 
 // splitPartial splits a line that is still being typed. It returns the words of the last command and the raw
 // text of the final word, which may be empty. After |, > or >>, that operator is the first word. It returns
 // nil inside a comment or after "!".
-func unfinished(line string) (words []string, raw string) {
-	l := lexer{line: line, rules: typed}
+func splitPartial(line string) (words []string, raw string) {
+	l := lexer{line: line, dialect: native}
 	tokens := l.tokens()
 	if l.endsInComment {
 		return nil, ""

@@ -66,18 +66,18 @@ func symbol(r rune) rune {
 // quotePaste returns what to insert when text is pasted after line. In the position of a value, text that
 // would terminate the command early is quoted. Otherwise the command would store only part of the value, and
 // the rest would run as commands.
-func pastedAfter(line, text string) string {
-	words, raw := unfinished(line)
+func quotePaste(line, text string) string {
+	words, raw := splitPartial(line)
 	const valuePosition = 3 // after a command and a path
 	if len(words) < valuePosition || raw != "" || toSystem[words[0]] != "" {
 		return text
 	}
-	l := lexer{line: strings.TrimSuffix(text, "\n"), rules: typed}
+	l := lexer{line: strings.TrimSuffix(text, "\n"), dialect: native}
 	tokens := l.tokens()
 	switch {
 	case len(tokens) > 0 && tokens[0].operator && !strings.Contains(l.line, "\n"): // a pipeline tail, such as "| jq ."
 		return text
-	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.here }): // a here-document, such as "- <<END"
+	case slices.ContainsFunc(tokens[:min(2, len(tokens))], func(t token) bool { return t.hereDoc }): // a here-document, such as "- <<END"
 		return text
 	case l.endsInComment, slices.ContainsFunc(tokens, func(t token) bool { return t.operator }):
 		return quote(text)
@@ -101,7 +101,7 @@ func splitStatements(text string) []string {
 // statementsUpToSystem splits text into statements, stopping after the first "!" line, whose quoting rules
 // differ. rest is the remaining text.
 func statementsUpToSystem(text string) (all []string, rest string) {
-	l := lexer{line: text, rules: typed}
+	l := lexer{line: text, dialect: native}
 	start := 0
 	first := true // the token begins a command
 	ended := false

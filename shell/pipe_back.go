@@ -10,11 +10,11 @@ import (
 // splitAtOwnCommand finds the first of this shell's own commands in c's pipeline, such as set in "get /a |
 // sort | set /a -". It returns the system shell stages before that command, and the text from that command
 // on. rest is "" if there is no such command.
-func (s *Shell) ownReader(c command) (stages []string, rest string) {
+func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 	if s.ReadsInput == nil {
 		return nil, ""
 	}
-	l := lexer{line: c.system, rules: typed}
+	l := lexer{line: c.system, dialect: native}
 	tokens := l.tokens()
 	start := 0
 	piped := len(c.words) > 0 // the token follows a |

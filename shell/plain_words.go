@@ -35,10 +35,10 @@ func Words(text string, f func(line int, words []string) error) (line int, err e
 
 func plainWords(line string) ([]string, error) {
 	var words []string
-	l := lexer{line: line, rules: typed}
+	l := lexer{line: line, dialect: native}
 	for _, t := range l.tokens() {
-		if t.operator || t.here {
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "operators do not work here", form: quote(line[t.from:t.to])}
+		if t.operator || t.hereDoc {
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "operators do not work here", fix: quote(line[t.from:t.to])}
 		}
 		if t.err != nil {
 			return nil, t.err

@@ -65,7 +65,7 @@ func child(dir string) int {
 		case "panic":
 			panic("planted")
 		case "panic-at-key":
-			s.shown.Load().cancel = nil
+			s.activeCompleter.Load().cancel = nil
 		case "exit":
 			left = true
 		}

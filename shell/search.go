@@ -61,7 +61,7 @@ func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
 		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {
 			if e.search == nil {
-				e.search = &search{lines: e.typed.lines, before: b.Text(), at: len(e.typed.lines)}
+				e.search = &search{lines: e.history.lines, before: b.Text(), at: len(e.history.lines)}
 			}
 			e.search.findBefore(b.Text(), e.search.at)
 			e.term.release(true)

@@ -85,12 +85,12 @@ type Shell struct {
 	// Busy reports whether the running command handles signals.
 	Busy func() bool
 
-	last            int // the status of the last command
-	typed           *history
+	lastStatus      int // the status of the last command
+	history         *history
 	warnedNoHistory bool // the user knows that the history is not stored
 	once            sync.Once
-	beside          *backgroundOutput
-	shown           atomic.Pointer[completer] // non-nil while the line editor is active
+	background      *backgroundOutput
+	activeCompleter atomic.Pointer[completer] // non-nil while the line editor is active
 }
 
 // completeAny completes the words returned by [splitPartial]. It offers nothing for system shell commands.
@@ -113,14 +113,14 @@ func (s *Shell) completeAny(ctx context.Context, words []string) []Suggestion {
 // Renew updates the visible suggestions, because the results of Complete have changed. Any goroutine may call
 // it.
 func (s *Shell) Renew() {
-	if c := s.shown.Load(); c != nil {
+	if c := s.activeCompleter.Load(); c != nil {
 		c.invalidate()
 	}
 }
 
 // Hide hides the suggestions until the next key. Any goroutine may call it.
 func (s *Shell) Hide() {
-	if c := s.shown.Load(); c != nil {
+	if c := s.activeCompleter.Load(); c != nil {
 		c.hide()
 	}
 }
@@ -149,14 +149,14 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 func (s *Shell) commands(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
-		err = cmp.Or(s.checkSupported(commands), s.checkGlued(line, commands))
+		err = cmp.Or(s.checkSupported(commands), s.checkUnspaced(line, commands))
 	}
 	if err != nil {
 		if bad, ok := errors.AsType[*SyntaxError](err); ok && s.Secret != nil && s.Secret(line) {
-			bad.form = "" // the suggested fix would repeat the secret
+			bad.fix = "" // the suggested fix would repeat the secret
 		}
-		s.last = s.fail(err)
-		return nil, s.last
+		s.lastStatus = s.fail(err)
+		return nil, s.lastStatus
 	}
 	return commands, 0
 }
@@ -168,7 +168,7 @@ func (s *Shell) runAll(ctx context.Context, commands []command) (status int) {
 			continue
 		}
 		status = s.run(ctx, c)
-		s.last = status
+		s.lastStatus = status
 		if _, left := s.wantsToLeave(); left || ctx.Err() != nil {
 			break
 		}
@@ -182,7 +182,7 @@ func (s *Shell) checkSupported(commands []command) error {
 		switch {
 		case c.background && s.Start == nil:
 			return &SyntaxError{Column: 1, Reason: "background commands are not supported here"}
-		case c.system != "" && s.System == nil, (c.system != "" || c.document != nil) && len(c.words) > 0 && s.Redirect == nil:
+		case c.system != "" && s.System == nil, (c.system != "" || c.hereDoc != nil) && len(c.words) > 0 && s.Redirect == nil:
 			return &SyntaxError{Column: 1, Reason: "redirection is not supported here"}
 		}
 	}
@@ -192,13 +192,13 @@ func (s *Shell) checkSupported(commands []command) error {
 // run runs one command and returns its status.
 func (s *Shell) run(ctx context.Context, c command) int {
 	for _, i := range c.statuses {
-		c.words[i] = strconv.Itoa(s.last)
+		c.words[i] = strconv.Itoa(s.lastStatus)
 	}
 	in := c.input
-	if c.document != nil {
-		in = strings.NewReader(*c.document)
+	if c.hereDoc != nil {
+		in = strings.NewReader(*c.hereDoc)
 	}
-	if stages, rest := s.ownReader(c); rest != "" {
+	if stages, rest := s.splitAtOwnCommand(c); rest != "" {
 		return s.pipeBack(ctx, c, in, stages, rest)
 	}
 	return s.runDirectly(ctx, c, in)
@@ -210,7 +210,7 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	case c.background:
 		return s.Start(ctx, c.words)
 	case len(c.words) == 0:
-		return s.System(ctx, withStatus(s.last, c.system), nil)
+		return s.System(ctx, withStatus(s.lastStatus, c.system), nil)
 	case c.system != "":
 		return s.pipe(ctx, c, in)
 	case in != nil:
@@ -368,19 +368,19 @@ func (s *Shell) wantsToLeave() (int, bool) {
 // remember adds a typed line to the history, unless it contains a secret.
 func (s *Shell) remember(line string) {
 	if s.Secret == nil || !s.Secret(line) {
-		s.typed.add(line)
+		s.history.add(line)
 	}
 }
 
 // KeepIn switches to another history file and loads it.
 func (s *Shell) KeepIn(file string) {
 	if file != s.History {
-		s.History, s.typed = file, openHistory(file, s.noHistory)
+		s.History, s.history = file, openHistory(file, s.warnNoHistory)
 	}
 }
 
 // warnNoHistory reports, once, why the history cannot be saved.
-func (s *Shell) noHistory(err error) {
+func (s *Shell) warnNoHistory(err error) {
 	if s.warnedNoHistory {
 		return
 	}
@@ -399,8 +399,8 @@ func (s *Shell) notice(text string) {
 
 // Typed returns the lines of the history, oldest first.
 func (s *Shell) Typed() []string {
-	if s.typed == nil {
+	if s.history == nil {
 		return nil
 	}
-	return s.typed.lines
+	return s.history.lines
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // stopDelay allows time for SIGSTOP to be delivered before Stop returns.
-const stopTime = 100 * time.Millisecond
+const stopDelay = 100 * time.Millisecond
 
 // Stop suspends the process group, like Ctrl-Z, until the parent shell resumes it. It does nothing without a
 // job-control shell, as in a container.
@@ -24,7 +24,7 @@ func Stop() {
 	}
 	// Use SIGSTOP, because the Go runtime permanently discards SIGTSTP once the program has subscribed to it.
 	_ = syscall.Kill(0, syscall.SIGSTOP) // cannot fail for our own group
-	time.Sleep(stopTime)
+	time.Sleep(stopDelay)
 }
 
 // terminalSignals returns the signals for a resize and for Ctrl-Z.

@@ -46,7 +46,7 @@ func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages [
 }
 
 // hasResizeSignal reports whether window resizes are delivered as SIGWINCH.
-const signalsResize = true
+const hasResizeSignal = true
 
 // hasCapableTerminal reports whether TERM is set and there is a controlling terminal, without which go-prompt
 // panics.

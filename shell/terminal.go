@@ -22,15 +22,15 @@ type terminal struct {
 	keyboard *input.Keyboard
 	size     prompt.WinSize // the size at the last read, to detect resizes without SIGWINCH
 
-	reads atomic.Bool   // Read has returned a key since Setup
-	next  chan struct{} // receives a token for each key after the first; see awaitKey
+	started atomic.Bool   // Read has returned a key since Setup
+	next    chan struct{} // receives a token for each key after the first; see awaitKey
 
 	mu         sync.Mutex
-	keys       keys
+	keys       keyDecoder
 	injected   []string    // keys that the shell generates
 	pasted     []string    // texts that the editor has yet to insert
 	gone       bool        // the terminal was closed
-	held       bool        // a key in blockingKeys is still being handled
+	blocked    bool        // a key in blockingKeys is still being handled
 	searching  bool        // Enter accepts the line that Ctrl-R has found
 	choosing   bool        // a suggestion may be selected, so the next Tab selects the next one
 	addedSlash bool        // Tab has added a / to a word, so ignore a typed one
@@ -55,10 +55,10 @@ func (t *terminal) close() {
 // Setup sets the terminal to raw mode.
 func (t *terminal) Setup() error {
 	t.mu.Lock()
-	t.paused, t.held = false, false
+	t.paused, t.blocked = false, false
 	t.pasted = nil // go-prompt has dropped the keys that it read ahead
 	t.mu.Unlock()
-	t.reads.Store(false)
+	t.started.Store(false)
 	for len(t.next) > 0 { // tokens that the last line has not used
 		<-t.next
 	}
@@ -66,13 +66,13 @@ func (t *terminal) Setup() error {
 	t.inject(wakeKey) // see awaitKey
 	t.size = *t.GetWinSize()
 	t.keyboard.Raw()
-	_, _ = os.Stdout.WriteString(markPastes)
+	_, _ = os.Stdout.WriteString(enableBracketedPaste)
 	return nil
 }
 
 // TearDown restores the original settings. Text that was typed ahead stays.
 func (t *terminal) TearDown() error {
-	_, _ = os.Stdout.WriteString(unmarkPastes) // commands read pasted text without marks
+	_, _ = os.Stdout.WriteString(disableBracketedPaste) // commands read pasted text without marks
 	t.keyboard.Restore()
 	return nil
 }
@@ -111,7 +111,7 @@ const maxAhead = 1024
 // Read returns the next key, or a zero byte if there is none yet.
 func (t *terminal) Read() ([]byte, error) {
 	key := t.read()
-	if key[0] != 0 && t.reads.Swap(true) {
+	if key[0] != 0 && t.started.Swap(true) {
 		t.next <- struct{}{}
 	}
 	return key, nil
@@ -121,33 +121,33 @@ func (t *terminal) Read() ([]byte, error) {
 // every 10 ms, which delays the echo. awaitKey is reached only after a redraw, so Setup injects a first key
 // to trigger one.
 func (t *terminal) awaitKey() {
-	if t.reads.Load() {
+	if t.started.Load() {
 		<-t.next
-		time.Sleep(handOver)
+		time.Sleep(handoffDelay)
 	}
 }
 
 // handoffDelay allows time for a key returned by Read to reach go-prompt's main loop.
-const handOver = 50 * time.Microsecond
+const handoffDelay = 50 * time.Microsecond
 
 // escapeTimeout limits the wait for the rest of an incomplete key sequence.
-const restPause = 50 * time.Millisecond
+const escapeTimeout = 50 * time.Millisecond
 
 // read waits for a key or a wake-up.
 func (t *terminal) read() []byte {
-	if key, ok := t.ready(false); ok {
+	if key, ok := t.nextKey(false); ok {
 		return key
 	}
 	pause := time.Duration(-1)
 	if t.isPartial() {
-		pause = restPause
+		pause = escapeTimeout
 	}
 	b := make([]byte, 4096)
 	n, woken, err := t.keyboard.Read(b, pause)
 	if err != nil {
 		t.hangUp()
 	}
-	if !signalsResize && *t.GetWinSize() != t.size {
+	if !hasResizeSignal && *t.GetWinSize() != t.size {
 		t.size = *t.GetWinSize()
 		t.inject(leaveKey)
 	}
@@ -155,7 +155,7 @@ func (t *terminal) read() []byte {
 	t.keys.add(b[:n])
 	t.mu.Unlock()
 	t.readPaste(n)
-	key, _ := t.ready(n == 0 && !woken)
+	key, _ := t.nextKey(n == 0 && !woken)
 	return key
 }
 
@@ -183,10 +183,10 @@ func (t *terminal) readPaste(n int) {
 // After a key that makes go-prompt's Input return, nextKey delivers no keys until the next Setup, because
 // go-prompt would read them ahead and lose them. timedOut is set if the wait for the rest of a partial key
 // has expired.
-func (t *terminal) ready(timedOut bool) ([]byte, bool) {
+func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.paused || t.held {
+	if t.paused || t.blocked {
 		return []byte{0}, true
 	}
 	if !timedOut && !t.gone && t.keys.inPaste() { // leaving raw mode now would damage the rest of the text
@@ -209,8 +209,8 @@ func (t *terminal) ready(timedOut bool) ([]byte, bool) {
 	if len(key) == 0 {
 		return []byte{0}, false
 	}
-	t.choosing = key[0] == '\t' || (t.choosing && chooses[string(key)])
-	t.held = holds[string(key)]
+	t.choosing = key[0] == '\t' || (t.choosing && menuKeys[string(key)])
+	t.blocked = blockingKeys[string(key)]
 	t.paused = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true
 }
@@ -231,11 +231,11 @@ func (t *terminal) translate(key []byte) []byte {
 }
 
 // menuKeys are the keys besides Tab that move the menu selection: Up, Down and Shift-Tab.
-var chooses = map[string]bool{keyUp: true, keyDown: true, "\x1b[Z": true}
+var menuKeys = map[string]bool{keyUp: true, keyDown: true, "\x1b[Z": true}
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
 // key is delivered until the handler calls release.
-var holds = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
+var blockingKeys = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
 
 // typed returns the next typed key. It skips a slash if Tab has already added one.
 func (t *terminal) typed(timedOut bool) []byte {
@@ -315,7 +315,7 @@ func (t *terminal) wake() { t.keyboard.Wake() }
 func (t *terminal) release(searching bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.held, t.searching = false, searching
+	t.blocked, t.searching = false, searching
 }
 
 func (t *terminal) hangUp() {

@@ -13,20 +13,20 @@ type SyntaxError struct {
 	Column int // 1-based position of the error
 	Reason string
 
-	form string // a suggested correction, or ""
+	fix  string // a suggested correction, or ""
 	more string // if set, the input is only incomplete, and a later line containing this text can complete it
 }
 
 func (e *SyntaxError) Error() string {
 	text := fmt.Sprintf("column %d: %s", e.Column, e.Reason)
-	if e.form != "" && len(e.form) <= longestForm {
-		text += ": type " + e.form
+	if e.fix != "" && len(e.fix) <= maxFixLength {
+		text += ": type " + e.fix
 	}
 	return text
 }
 
 // maxFixLength is the maximum length in bytes of a correction shown in an error.
-const longestForm = 400
+const maxFixLength = 400
 
 // Split splits a line into words like a POSIX shell, but without expansions: blanks end a word, '…' is
 // literal, "…" and a backslash quote the next character (between double quotes only " \ $ `), $'…' supports
@@ -92,15 +92,15 @@ func singleQuoted(w string) string {
 // with the unquoted value of raw.
 func Complete(raw, word string) (text, quote string, ok bool) { return posix.complete(raw, word) }
 
-func (r rules) complete(raw, word string) (text, quote string, ok bool) {
-	w := wordReader{lexer: &lexer{line: raw, rules: r}, misplaced: -1}
+func (r dialect) complete(raw, word string) (text, quote string, ok bool) {
+	w := wordReader{lexer: &lexer{line: raw, dialect: r}, misplaced: -1}
 	w.read()
 	if w.dangling {
 		raw = strings.TrimSuffix(raw, `\`)
 	}
 	begun := w.text.String()
-	if r == typed && w.at > 0 {
-		begun, _ = w.meaning(begun)
+	if r == native && w.at > 0 {
+		begun, _ = w.interpret(begun)
 	}
 	rest, ok := strings.CutPrefix(word, begun)
 	switch {
@@ -113,7 +113,7 @@ func (r rules) complete(raw, word string) (text, quote string, ok bool) {
 		}
 	case w.quote == "$'":
 		rest = escape(rest, `\'`)
-	case r == typed:
+	case r == native:
 		rest = escape(rest, ` '"\`)
 		if name, ends := strings.CutSuffix(rest, ";"); ends {
 			rest = name + `\;`
@@ -139,14 +139,14 @@ func completeTyped(raw, word string) (text string, ok bool) {
 // would misread them.
 func continueTyped(raw, word string) (text, closing string, ok bool) {
 	if strings.ContainsAny(raw, `'"\`) {
-		if text, closing, ok = typed.complete(raw, word); !ok { // "./" cannot be inserted before text that is already typed
+		if text, closing, ok = native.complete(raw, word); !ok { // "./" cannot be inserted before text that is already typed
 			word = strings.TrimPrefix(word, "./")
-			text, closing, ok = typed.complete(raw, word)
+			text, closing, ok = native.complete(raw, word)
 		}
 		return text, closing, ok && readsAs(text+closing, word)
 	}
 	ok = strings.HasPrefix(word, raw) || strings.HasPrefix(word, "./"+raw)
-	if text, _, _ = typed.complete("", word); readsAs(text, word) && readsAs(text+"/x", word+"/x") {
+	if text, _, _ = native.complete("", word); readsAs(text, word) && readsAs(text+"/x", word+"/x") {
 		return text, "", ok
 	}
 	return strings.TrimSuffix(singleQuoted(word), "'"), "'", ok
@@ -155,7 +155,7 @@ func continueTyped(raw, word string) (text, closing string, ok bool) {
 // beforeSlash returns the raw last word of line, and an equivalent form to which a slash can be appended. The
 // two differ if the word has unnecessary quotes.
 func beforeSlash(line string) (raw, form string) {
-	words, raw := unfinished(line)
+	words, raw := splitPartial(line)
 	if raw == "" || readsAs(raw+"/", words[len(words)-1]+"/") {
 		return raw, raw
 	}

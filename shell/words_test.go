@@ -100,7 +100,7 @@ func TestKeys(t *testing.T) {
 		{[]string{"\xc3", "\xa4x"}, []string{"äx"}},
 		{[]string{"\x03\x04\x7f"}, []string{"\x03", "\x04", "\x7f"}},
 	} {
-		var k keys
+		var k keyDecoder
 		var got []string
 		for _, in := range c.in {
 			k.add([]byte(in))

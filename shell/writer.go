@@ -20,15 +20,15 @@ const (
 
 // These colours are markers that tell the writer which element go-prompt draws next.
 const (
-	ofPrompt     = prompt.Fuchsia
-	ofLine       = prompt.Turquoise
-	ofSuggestion = prompt.Purple
+	promptMarker     = prompt.Fuchsia
+	lineMarker       = prompt.Turquoise
+	suggestionMarker = prompt.Purple
 )
 
 // menuStyle returns the options that draw the menu in the terminal's own colours.
 func menuStyle() []prompt.Option {
 	return []prompt.Option{
-		prompt.OptionSuggestionTextColor(ofSuggestion), prompt.OptionSuggestionBGColor(prompt.DefaultColor),
+		prompt.OptionSuggestionTextColor(suggestionMarker), prompt.OptionSuggestionBGColor(prompt.DefaultColor),
 		prompt.OptionDescriptionTextColor(faint), prompt.OptionDescriptionBGColor(prompt.DefaultColor),
 		prompt.OptionSelectedSuggestionTextColor(prompt.DefaultColor), prompt.OptionSelectedSuggestionBGColor(reverse),
 		prompt.OptionSelectedDescriptionTextColor(prompt.DefaultColor), prompt.OptionSelectedDescriptionBGColor(reverse),
@@ -52,8 +52,8 @@ type writer struct {
 	drawing bool   // go-prompt is drawing the line being edited
 	drawn   bool   // the whole line has been drawn
 
-	highlight func(of prompt.Color, text string) palette.Text // colours the prompt, the line or a suggestion
-	next      prompt.Color                                    // the text colour that go-prompt set last
+	highlight func(marker prompt.Color, text string) palette.Text // colours the prompt, the line or a suggestion
+	next      prompt.Color                                        // the text colour that go-prompt set last
 
 	prefix       func() string
 	columns      int
@@ -81,7 +81,7 @@ func (*writer) ClearTitle() {}
 func (w *writer) SetColor(text, background prompt.Color, bold bool) {
 	w.next = text
 	switch {
-	case text == ofPrompt, text == ofLine, text == ofSuggestion:
+	case text == promptMarker, text == lineMarker, text == suggestionMarker:
 		w.WriteRawStr(normalText)
 	case background == reverse:
 		w.WriteRawStr(reverseText)
@@ -101,7 +101,7 @@ func (w *writer) WriteStr(text string) {
 		w.drawn = true
 		return
 	}
-	if w.next != ofPrompt && w.next != ofLine && w.next != ofSuggestion {
+	if w.next != promptMarker && w.next != lineMarker && w.next != suggestionMarker {
 		w.writePlain(text)
 		return
 	}

@@ -19,23 +19,23 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// words are the four-letter words, each with a description.
-var words = []string{
+// fourLetterWords are the four-letter words, each with a description.
+var fourLetterWords = []string{
 	"conf\tconfiguration", "cons\tconnections", "crst\tresets the figures of connections", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
 	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall figures", "ruok\twhether it runs",
 	"srst\tresets the figures of the server", "srvr\tthe server in short", "stat\tserver and connections", "wchc\twatches by session", "wchp\twatches by path", "wchs\twatches in short",
 	"apiv\tKeeper: API version", "ftfl\tKeeper: feature flags", "lgif\tKeeper: state of the log", "pfev\tKeeper: profile events",
 }
 
-// commands are the AdminServer commands that have no four-letter word.
-var commands = []string{
+// adminServerCommands are the AdminServer commands that have no four-letter word.
+var adminServerCommands = []string{
 	"configuration", "connection_stat_reset", "connections", "environment", "get_trace_mask", "initial_configuration", "is_read_only", "last_snapshot", "leader",
 	"monitor", "observer_connection_stat_reset", "observers", "server_stats", "stat_reset", "stats", "system_properties", "voting_view",
 	"watch_summary", "watches", "watches_by_path", "zabstate",
 }
 
-// resets are the words and commands that change a server's state.
-var resets = []string{"crst", "srst", "connection_stat_reset", "observer_connection_stat_reset", "stat_reset"}
+// resetCommands are the words and commands that change a server's state.
+var resetCommands = []string{"crst", "srst", "connection_stat_reset", "observer_connection_stat_reset", "stat_reset"}
 
 // serverAnswer is the answer of one server.
 type serverAnswer struct {
@@ -45,7 +45,7 @@ type serverAnswer struct {
 }
 
 func newAdmin(a *cli.App) *cobra.Command {
-	var p sources
+	var p sourceFlags
 	cmd := &cobra.Command{
 		Use:   "admin WORD",
 		Short: "Send a four-letter word or an AdminServer command",
@@ -62,18 +62,18 @@ commands go to the AdminServers, which local clusters do not run. Tab completes 
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return slices.Concat(words, commands), cobra.ShellCompDirectiveNoFileComp
+			return slices.Concat(fourLetterWords, adminServerCommands), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			word := args[0]
-			isWord := slices.ContainsFunc(words, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
+			isWord := slices.ContainsFunc(fourLetterWords, func(w string) bool { return strings.HasPrefix(w, word+"\t") })
 			switch {
-			case !isWord && !slices.Contains(commands, word):
+			case !isWord && !slices.Contains(adminServerCommands, word):
 				return cli.UsageErrorf(cmd, "%s is neither a four-letter word nor a read-only command of the AdminServer", word)
 			case !isWord && p.admin == 0:
 				return cli.UsageErrorf(cmd, "%s is an AdminServer command: specify the port with --admin-port, usually 8080", word)
 			}
-			if slices.Contains(resets, word) {
+			if slices.Contains(resetCommands, word) {
 				if err := a.CheckWritable(cmd); err != nil {
 					return err
 				}
@@ -123,7 +123,7 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 			continue
 		}
 		if sys, ok := errors.AsType[syscall.Errno](err); ok {
-			err = tcp.Worded(sys) // keep only the cause, without the socket addresses
+			err = tcp.NormalizeErrno(sys) // keep only the cause, without the socket addresses
 		}
 		if !errors.Is(err, ops.ErrWordNotAllowed) {
 			err = &unreachableError{err}

@@ -58,7 +58,7 @@ clients. That includes requests that are still unsent at the end.`,
 			if result == nil {
 				return err
 			}
-			warnOfBench(a, result, before)
+			warnAboutBench(a, result, before)
 			return errors.Join(a.Print(benchView(result, before, flags.histogram)), err)
 		},
 	}
@@ -71,7 +71,7 @@ clients. That includes requests that are still unsent at the end.`,
 	f.Float64Var(&flags.plan.Rate, "rate", 0, "send `N` requests per second in total; by default as many as possible")
 	flags.plan.Duration = 10 * time.Second
 	f.Var((*cli.Duration)(&flags.plan.Duration), "duration", "send requests for `TIME`")
-	spec.AlsoName(f, "duration", "for")
+	spec.AliasFlag(f, "duration", "for")
 	spec.FileVar(f, &flags.compare, "compare", "", "compare with the run whose -o json is in `FILE`")
 	f.BoolVar(&flags.histogram, "histogram", false, "show the distribution of latencies")
 	return cmd
@@ -95,8 +95,8 @@ func (f *benchFlags) read(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-// warnOfBench warns of conditions that distort the measurement.
-func warnOfBench(a *cli.App, result, before *load.Result) {
+// warnAboutBench warns of conditions that distort the measurement.
+func warnAboutBench(a *cli.App, result, before *load.Result) {
 	all := result.Requests[len(result.Requests)-1]
 	if all.Failed > 0 {
 		a.Notice(fmt.Sprintf("%d requests failed, the first with: %s", all.Failed, all.Why))

@@ -49,7 +49,7 @@ func benchView(result, before *load.Result, histogram bool) render.View {
 	if !histogram {
 		return render.Listed[load.Requests]{Value: value, Table: table}
 	}
-	return render.Parts{Value: value, Views: []render.View{table, spreadView(result)}}
+	return render.Parts{Value: value, Views: []render.View{table, histogramView(result)}}
 }
 
 // benchColumn is a measurement that exists for each kind of request.
@@ -122,8 +122,8 @@ func percentChange(was, is float64) string {
 // barWidth is the length of the longest bar of a histogram.
 const barWidth = 40
 
-// spreadView is the histogram of all requests.
-func spreadView(result *load.Result) render.View {
+// histogramView is the histogram of all requests.
+func histogramView(result *load.Result) render.View {
 	buckets := result.Requests[len(result.Requests)-1].Spread
 	most := int64(1)
 	for _, b := range buckets {

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// noMembers returns the error for a standalone server.
-func noMembers(cmd *cobra.Command) error {
+// standaloneError returns the error for a standalone server.
+func standaloneError(cmd *cobra.Command) error {
 	return &cli.Failure{
 		Op: cli.CommandName(cmd), Err: errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),
 		Hint: "its zoo.cfg has to name the servers of an ensemble",
@@ -64,7 +64,7 @@ For the settings of a server, such as tickTime, use 'admin conf'.`,
 				}
 				m := health.ParseMembers(string(text))
 				if m == nil {
-					return noMembers(cmd)
+					return standaloneError(cmd)
 				}
 				view := membersView(m)
 				if clients {

@@ -69,7 +69,7 @@ files that only you can read. A security setting is either honoured or refused, 
 
 func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets *javafiles.Secrets) error {
 	name := args[0]
-	files := o.from.with(args)
+	files := o.from.mergeArgs(args)
 	for i, file := range files {
 		var err error
 		if files[i], err = (argument.Reader{Getenv: a.Shell.Getenv}).File(file); err != nil {
@@ -108,9 +108,9 @@ func (o *contextAdd) run(a *cli.App, cmd *cobra.Command, args []string, secrets 
 // fromFlag implements --from. The flag may be repeated, and more files may follow it as positional arguments.
 // The order of the files matters.
 type fromFlag struct {
-	flags  *pflag.FlagSet
-	files  []string
-	places []int // for each file, the number of arguments before it
+	flags     *pflag.FlagSet
+	files     []string
+	positions []int // for each file, the number of arguments before it
 }
 
 func (f *fromFlag) String() string { return strings.Join(f.files, ",") }
@@ -118,15 +118,15 @@ func (f *fromFlag) Type() string   { return "stringArray" }
 
 func (f *fromFlag) Set(file string) error {
 	f.files = append(f.files, file)
-	f.places = append(f.places, f.flags.NArg())
+	f.positions = append(f.positions, f.flags.NArg())
 	return nil
 }
 
 // mergeArgs returns the flag's files together with the arguments after NAME, in command-line order.
-func (f *fromFlag) with(args []string) []string {
+func (f *fromFlag) mergeArgs(args []string) []string {
 	all := slices.Clone(args[1:])
 	for i, file := range slices.Backward(f.files) {
-		all = slices.Insert(all, max(f.places[i]-1, 0), file)
+		all = slices.Insert(all, max(f.positions[i]-1, 0), file)
 	}
 	return all
 }

@@ -17,7 +17,7 @@ import (
 type listedContext struct {
 	Name string `json:"name"`
 	Used bool   `json:"used"`
-	shownContext
+	contextJSON
 }
 
 func newContextLs(a *cli.App) *cobra.Command {
@@ -40,7 +40,7 @@ func newContextLs(a *cli.App) *cobra.Command {
 			}
 			rows := make([]listedContext, len(names))
 			for i, name := range names {
-				rows[i] = listedContext{name, name == used, show(all[name])}
+				rows[i] = listedContext{name, name == used, newContextJSON(all[name])}
 			}
 			return a.Print(render.Table[listedContext]{Rows: render.Rows(rows), Columns: []render.Column[listedContext]{
 				{Name: "name", Cell: func(c listedContext) any { return c.Name }},
@@ -51,14 +51,14 @@ func newContextLs(a *cli.App) *cobra.Command {
 					return "-"
 				}},
 				{Name: "servers", Cell: func(c listedContext) any { return formatServers(all[c.Name]) }},
-				{Name: "options", Cell: func(c listedContext) any { return options(all[c.Name]) }},
+				{Name: "options", Cell: func(c listedContext) any { return formatContextOptions(all[c.Name]) }},
 			}})
 		},
 	}
 }
 
 // formatContextOptions lists the options enabled in a context, such as "tls,read-only".
-func options(c config.Context) string {
+func formatContextOptions(c config.Context) string {
 	var words []string
 	for _, o := range []struct {
 		word string

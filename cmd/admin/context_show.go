@@ -15,7 +15,7 @@ import (
 )
 
 // contextJSON is the JSON and YAML form of a context. Its keys match those in config.yaml.
-type shownContext struct {
+type contextJSON struct {
 	Servers              []string `json:"servers"`
 	Chroot               string   `json:"chroot,omitempty"`
 	SessionTimeout       string   `json:"session_timeout,omitempty"`
@@ -69,25 +69,25 @@ It prints where secrets are, never the secrets.`,
 				if err != nil {
 					return err
 				}
-				return a.Print(record(show(config.Context{Servers: strings.Split(t.String(), ",")})))
+				return a.Print(contextRecord(newContextJSON(config.Context{Servers: strings.Split(t.String(), ",")})))
 			}
 			c, err := a.Dirs().Context(name)
 			if err != nil {
 				return contextError(cmd, name, err)
 			}
-			return a.Print(record(show(c)))
+			return a.Print(contextRecord(newContextJSON(c)))
 		},
 	}
 }
 
-func show(c config.Context) shownContext {
+func newContextJSON(c config.Context) contextJSON {
 	span := func(d config.Duration) string {
 		if d == 0 {
 			return ""
 		}
 		return time.Duration(d).String()
 	}
-	return shownContext{
+	return contextJSON{
 		Servers: c.Servers, Chroot: c.Chroot, SessionTimeout: span(c.SessionTimeout), ConnectTimeout: span(c.ConnectTimeout), Auth: c.Auth,
 		TLS: target.UsesTLS(c.TLS), TLSCA: c.CA, TLSCert: c.Cert, TLSKey: c.Key, TLSPassword: c.Password, TLSName: c.Name,
 		TLSCAPassword: c.CAPassword, TLSVersions: c.Versions, TLSCiphers: c.Ciphers,
@@ -98,7 +98,7 @@ func show(c config.Context) shownContext {
 }
 
 // contextRecord returns a view of the context that omits unset fields.
-func record(s shownContext) render.Record {
+func contextRecord(s contextJSON) render.Record {
 	r := render.Record{Value: s}
 	for _, f := range []struct {
 		name, value string

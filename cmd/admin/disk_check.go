@@ -84,7 +84,7 @@ Exit codes:
 			if err != nil {
 				return env.DiskFailure(name, err)
 			}
-			if err := a.Print(diskReportView(a, report)); err != nil || report.Sound() {
+			if err := a.Print(diskReportView(a, report)); err != nil || report.Healthy() {
 				return err
 			}
 			return cli.Exit(exit.No)
@@ -94,7 +94,7 @@ Exit codes:
 
 func diskReportOf(r *datadir.Report) diskReport {
 	v := diskReport{
-		Sound: r.Sound(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, DataDir: r.DataDir, Znodes: r.Znodes, Replayed: r.Replayed,
+		Sound: r.Healthy(), Zxid: r.At.Zxid, Time: r.At.Time.UTC(), Snapshot: r.Snapshot, DataDir: r.DataDir, Znodes: r.Znodes, Replayed: r.Replayed,
 		Digests: r.Digests, Snapshots: r.Snapshots, Logs: r.Logs, Transactions: r.Transactions,
 		Findings: append([]datadir.Finding{}, r.Findings...), Spare: []string{},
 	}
@@ -113,7 +113,7 @@ func diskReportOf(r *datadir.Report) diskReport {
 // table is a severity, "command", "spare" or "verdict".
 func diskReportView(a *cli.App, r *datadir.Report) render.View {
 	value := diskReportOf(r)
-	if forPeople(a) {
+	if isTerminalText(a) {
 		return render.Text{Text: diskPage(a, r, value)}
 	}
 	var rows []datadir.Finding
@@ -158,7 +158,7 @@ func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
 
 func diskVerdict(r *datadir.Report) string {
 	switch {
-	case r.OneFile && r.Sound():
+	case r.OneFile && r.Healthy():
 		return "the file is intact; whether a server starts depends on its whole directory"
 	case r.OneFile:
 		return "the file is damaged; whether a server starts depends on its whole directory"

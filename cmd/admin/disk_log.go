@@ -125,7 +125,7 @@ const maxDeletionsShown = 3
 
 // stripChroot makes a path from the data files relative to the chroot of the selected ensemble. A path
 // outside the chroot is returned unchanged.
-func belowChroot(ctx context.Context, a *cli.App, path string) string {
+func stripChroot(ctx context.Context, a *cli.App, path string) string {
 	t, err := a.Target(ctx)
 	if err != nil || t.Chroot == "" || !zpath.Within(path, t.Chroot) { // an error is fine: reading the files needs no ensemble
 		return path
@@ -138,11 +138,11 @@ func explainListing(ctx context.Context, a *cli.App, l *datadir.Listing, dir str
 	if l.Path != "/" {
 		deletions := l.Deletions()
 		for _, d := range deletions[max(len(deletions)-maxDeletionsShown, 0):] {
-			d, err := l.Whole(ctx, d)
+			d, err := l.FullDeletion(ctx, d)
 			if err != nil {
 				return err
 			}
-			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, belowChroot(ctx, a, d.Path), d.Before()))))
+			a.Notice(fmt.Sprintf("%v; %s", d, a.Addressed(bringBack.With("disk:"+dir+":"+d.Path, stripChroot(ctx, a, d.Path), d.Before()))))
 		}
 	}
 	span, lacking, err := l.Coverage(ctx)
@@ -165,7 +165,7 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 		return "", filter, &cli.Failure{Op: cli.CommandName(cmd), Path: filter.Path, Err: err}
 	}
 	if pattern.HasMeta(filter.Path) {
-		filter.Pattern, _ = pattern.Subtrees(filter.Path) // a malformed pattern is still a valid literal path
+		filter.Pattern, _ = pattern.ParseSubtrees(filter.Path) // a malformed pattern is still a valid literal path
 	}
 	if f.summary && f.fold {
 		return "", filter, cli.UsageErrorf(cmd, "--summary and --fold exclude each other")
@@ -182,9 +182,9 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 
 // damageList collects the damage found in the logs, so that it can be reported after the changes are printed.
 type damageList struct {
-	places  []*datadir.Damage
-	hides   bool  // changes may be missing
-	failure error // the error that stopped reading, if any
+	entries        []*datadir.Damage
+	mayHideChanges bool  // changes may be missing
+	failure        error // the error that stopped reading, if any
 }
 
 func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq2[*datadir.Change, error] {
@@ -202,26 +202,26 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 				yield(nil, err)
 				return
 			}
-			if len(d.places) < maxDamageShown || (bad.MayHide() && !d.hides) {
-				d.places = append(d.places, bad)
+			if len(d.entries) < maxDamageShown || (bad.MayHideTxns() && !d.mayHideChanges) {
+				d.entries = append(d.entries, bad)
 			}
-			d.hides = d.hides || bad.MayHide()
+			d.mayHideChanges = d.mayHideChanges || bad.MayHideTxns()
 		}
 	}
 }
 
 func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
-	for _, bad := range d.places {
-		if bad.MayHide() {
+	for _, bad := range d.entries {
+		if bad.MayHideTxns() {
 			a.ShowProblem(a.Explain(env.DiskFailure(name, bad)))
 		} else {
 			a.Notice(bad.Error())
 		}
 	}
-	if len(d.places) >= maxDamageShown {
+	if len(d.entries) >= maxDamageShown {
 		a.Notice(checkAllFiles.With(hints.File(name)))
 	}
-	if d.hides {
+	if d.mayHideChanges {
 		return cli.Reported(exit.BadData)
 	}
 	return nil

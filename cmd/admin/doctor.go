@@ -26,7 +26,7 @@ const saveBaseline hints.Hint = "`zooctl doctor -o json > FILE` saves one"
 type doctorFlags struct {
 	deep                      bool
 	explain, baseline, whatIf string
-	sources                   sources
+	sources                   sourceFlags
 }
 
 func newDoctor(a *cli.App) *cobra.Command {
@@ -98,7 +98,7 @@ Exit codes:
 
 // runDoctor examines the tree and the servers. If no session can be opened, it examines only the servers.
 func runDoctor(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, o doctor.Options) error {
-	if err := sessions.NoneServes(servers.Sample); err != nil { // no session can be opened
+	if err := sessions.CheckAnyServing(servers.Sample); err != nil { // no session can be opened
 		return cmp.Or(showReport(a, doctor.ExamineServers(servers, o), false), err)
 	}
 	connected := false

@@ -42,7 +42,7 @@ func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 		notes = append(notes, uncheckedText(u))
 	}
 	table := render.Table[doctor.Finding]{Rows: render.Rows(rows), Columns: findingColumns}
-	if forPeople(a) {
+	if isTerminalText(a) {
 		views := []render.View{render.Text{Text: sentence(a, conclusion(r, whole))}}
 		if len(rows) > 0 {
 			views = append(views, table)

@@ -31,7 +31,7 @@ func whatIf(a *cli.App, cmd *cobra.Command, servers *doctor.Servers, lose string
 	if slices.Contains(l.Unknown, "expiring") && !slices.Contains(l.Unknown, "voters") {
 		notes = append(notes, "not checked: clients and sessions, which need cons and conf from every server")
 	}
-	if forPeople(a) {
+	if isTerminalText(a) {
 		views := []render.View{render.Text{Text: sentence(a, lossText(l))}, render.Record{Fields: fields[1:4]}}
 		err = printWithNotes(a, render.Parts{Value: l, Views: views}, notes)
 	} else {

@@ -101,7 +101,7 @@ func (e *processes) startAll() {
 		}
 		cmd := exec.Command(argv[0], argv[1:]...) //nolint:gosec // this program, or Java
 		cmd.Env = append(os.Environ(), "HOME="+e.dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOOCTL_TEST_MAIN=yes")
-		testproc.EndWithTest(cmd)
+		testproc.KillOnTestExit(cmd)
 		if err := cmd.Start(); err != nil {
 			e.t.Fatal(err)
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 func newHealth(a *cli.App) *cobra.Command {
-	var p sources
+	var p sourceFlags
 	var alone bool
 	cmd := &cobra.Command{
 		Use:   "health",
@@ -49,9 +49,9 @@ Exit codes:
 			case err != nil:
 				return err
 			case a.Output == monitoring.FormatNagios:
-				return monitoring.Nagios(a.Out, int(v.Level), summary(s, v), performance(s))
+				return monitoring.Nagios(a.Out, int(v.Level), nagiosSummary(s, v), nagiosPerfData(s))
 			case a.Output == monitoring.FormatPrometheus:
-				if _, err := io.WriteString(a.Out, metricsOf(s, v)); err != nil {
+				if _, err := io.WriteString(a.Out, formatPrometheus(s, v)); err != nil {
 					return err
 				}
 			default:
@@ -71,7 +71,7 @@ Exit codes:
 	return cmd
 }
 
-func examine(a *cli.App, cmd *cobra.Command, p sources, alone bool) (*health.Picture, health.Verdict, error) {
+func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health.Picture, health.Verdict, error) {
 	ctx := cmd.Context()
 	ensemble, err := a.DialConfig(ctx, 0)
 	if err != nil {

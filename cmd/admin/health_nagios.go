@@ -10,11 +10,11 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// summary describes the health of an ensemble in one line.
-func summary(p *health.Picture, v health.Verdict) string {
-	parts := []string{tallyFor(p, v)}
+// nagiosSummary describes the health of an ensemble in one line.
+func nagiosSummary(p *health.Picture, v health.Verdict) string {
+	parts := []string{servingSummary(p, v)}
 	for _, t := range v.Troubles {
-		parts = append(parts, describe(t))
+		parts = append(parts, describeTrouble(t))
 	}
 	if v.Level == health.Healthy && p.Unasked() > 0 && !v.Alone {
 		parts = append(parts, "all voting servers are in sync")
@@ -34,7 +34,7 @@ func summary(p *health.Picture, v health.Verdict) string {
 
 // nagiosPerfData formats metrics as Nagios performance data: space-separated label=value[unit] pairs. Labels
 // contain no spaces or quotes, which some parsers reject.
-func performance(s *health.Picture) string {
+func nagiosPerfData(s *health.Picture) string {
 	var all []string
 	for _, x := range s.Servers {
 		for _, f := range []struct{ name, metric, unit string }{

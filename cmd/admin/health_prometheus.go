@@ -7,7 +7,7 @@ import (
 
 // prometheusMetrics lists the per-server metrics of -o prometheus. Each value is multiplied by unit, which
 // converts milliseconds to seconds.
-var exported = []struct {
+var prometheusMetrics = []struct {
 	name, kind, help, metric string
 	unit                     float64
 }{
@@ -23,7 +23,7 @@ var exported = []struct {
 }
 
 // formatPrometheus formats the ensemble's state in the Prometheus text format. Unknown metrics are omitted.
-func metricsOf(p *health.Picture, v health.Verdict) string {
+func formatPrometheus(p *health.Picture, v health.Verdict) string {
 	var m monitoring.Metrics
 	m.Head("health", "gauge", "0 for a healthy ensemble, 1 for a degraded one, 2 for one that is down, 3 if that is unknown.")
 	m.Row("health", float64(v.Level))
@@ -49,7 +49,7 @@ func metricsOf(p *health.Picture, v health.Verdict) string {
 			m.Row("unseen", 1, "server", x.Address, "what", u.What)
 		}
 	}
-	for _, e := range exported {
+	for _, e := range prometheusMetrics {
 		m.Head(e.name, e.kind, e.help)
 		for _, x := range p.Servers {
 			if value, ok := x.Metrics[e.metric]; ok {

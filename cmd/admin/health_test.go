@@ -25,7 +25,7 @@ func sample() (*health.Picture, health.Verdict) {
 func TestPrometheusReadsTheMetrics(t *testing.T) {
 	s, v := sample()
 	parser := expfmt.NewTextParser(model.LegacyValidation)
-	families, err := parser.TextToMetricFamilies(strings.NewReader(metricsOf(s, v)))
+	families, err := parser.TextToMetricFamilies(strings.NewReader(formatPrometheus(s, v)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ var pluginOutput = regexp.MustCompile(`^[^|\n]+ \| ([^ '=|]+=-?[0-9.]+(|s|us|ms|
 
 func TestNagiosReadsTheFigures(t *testing.T) {
 	s, v := sample()
-	if text := monitoring.Plain(summary(s, v)) + " | " + performance(s); !pluginOutput.MatchString(text) {
+	if text := monitoring.Plain(nagiosSummary(s, v)) + " | " + nagiosPerfData(s); !pluginOutput.MatchString(text) {
 		t.Errorf("%q", text)
 	}
 }

@@ -15,12 +15,12 @@ import (
 
 // isTerminalText reports whether the output is text on a terminal. Such output starts with a summary sentence
 // and ends with the notes that otherwise go to stderr.
-func forPeople(a *cli.App) bool { return a.Terminal && (a.Output == "text" || a.Output == "wide") }
+func isTerminalText(a *cli.App) bool { return a.Terminal && (a.Output == "text" || a.Output == "wide") }
 
 // printWithNotes prints answer, followed by notes. The notes are part of the output for text on a terminal,
 // and go to stderr otherwise.
 func printWithNotes(a *cli.App, answer render.Parts, notes []string) error {
-	if forPeople(a) && len(notes) > 0 {
+	if isTerminalText(a) && len(notes) > 0 {
 		lines := make([]string, len(notes))
 		for i, note := range notes {
 			lines[i] = sentence(a, note)
@@ -70,10 +70,10 @@ func countWithNoun(n int, noun string) string {
 func showHealth(a *cli.App, p *health.Picture, v health.Verdict) error {
 	servers := render.Table[health.Server]{Rows: render.Rows(p.Servers), Columns: serverColumns}
 	views := []render.View{servers, render.Table[health.Trouble]{Rows: render.Rows(verdictLines(v)), Columns: troubleColumns}}
-	if forPeople(a) {
+	if isTerminalText(a) {
 		views = []render.View{render.Text{Text: verdictText(a, p, v)}, servers}
 	}
-	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, append(gapsOf(p, v), unseenFigures(p)...))
+	return printWithNotes(a, render.Parts{Value: healthOf(p, v), Views: views}, append(gapsOf(p, v), missingMetricNotes(p)...))
 }
 
 // verdictText formats the verdict as a sentence, followed by a line for each problem.
@@ -86,14 +86,14 @@ func verdictText(a *cli.App, p *health.Picture, v health.Verdict) string {
 	if v.Level == health.Unknown {
 		state = "the health of " + subject + " is unknown"
 	}
-	text := sentence(a, state+": "+tallyFor(p, v))
+	text := sentence(a, state+": "+servingSummary(p, v))
 	for _, t := range v.Troubles {
-		text += "\n" + paragraph(a, "  ", describe(t))
+		text += "\n" + paragraph(a, "  ", describeTrouble(t))
 	}
 	return text
 }
 
-func describe(t health.Trouble) string {
+func describeTrouble(t health.Trouble) string {
 	if t.Server == "" {
 		return t.What
 	}
@@ -101,7 +101,7 @@ func describe(t health.Trouble) string {
 }
 
 // servingSummary describes how many servers are serving or, with --alone, the state of the single server.
-func tallyFor(p *health.Picture, v health.Verdict) string {
+func servingSummary(p *health.Picture, v health.Verdict) string {
 	switch {
 	case !v.Alone:
 		return countServing(p)
@@ -137,20 +137,20 @@ func countServing(p *health.Picture) string {
 	return fmt.Sprintf("%d of %d servers serve, %d not seen", serving, all, unknown)
 }
 
-// shownBy lists the metrics that only one four-letter word provides.
-var shownBy = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
+// metricsByWord lists the metrics that only one four-letter word provides.
+var metricsByWord = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
 // notesOf returns notes about the servers that were not queried and the metrics that are missing.
-func notesOf(p *health.Picture) []string { return append(p.Gaps(), unseenFigures(p)...) }
+func notesOf(p *health.Picture) []string { return append(p.Gaps(), missingMetricNotes(p)...) }
 
 // missingMetricNotes returns notes about the metrics that servers did not report, grouped by four-letter word
 // and reason.
-func unseenFigures(p *health.Picture) []string {
+func missingMetricNotes(p *health.Picture) []string {
 	servers := map[health.Unseen][]string{}
 	var all []health.Unseen
 	for _, x := range p.Servers {
 		for _, u := range x.Unseen {
-			if shownBy[u.What] == "" {
+			if metricsByWord[u.What] == "" {
 				continue
 			}
 			if servers[u] == nil {
@@ -161,7 +161,7 @@ func unseenFigures(p *health.Picture) []string {
 	}
 	var notes []string
 	for _, u := range all {
-		notes = append(notes, fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), shownBy[u.What], u.What, u.Why))
+		notes = append(notes, fmt.Sprintf("not seen on %s: %s (%s: %s)", strings.Join(servers[u], ", "), metricsByWord[u.What], u.What, u.Why))
 	}
 	return notes
 }

@@ -41,7 +41,7 @@ superuser.`,
 // reconfigFlags control the quorum check that precedes a membership change.
 type reconfigFlags struct {
 	force   bool
-	sources sources
+	sources sourceFlags
 }
 
 func (f *reconfigFlags) add(cmd *cobra.Command) {
@@ -94,7 +94,7 @@ func reconfigFailure(cmd *cobra.Command, err error) error {
 	var failed *ops.Error
 	switch {
 	case errors.Is(err, members.ErrStandalone):
-		return noMembers(cmd)
+		return standaloneError(cmd)
 	case errors.Is(err, members.ErrNoMember) && errors.As(err, &failed):
 		return &cli.Failure{Op: name, Path: failed.Path, Err: localcluster.ErrNoNode, Hint: listMembers.With()}
 	case errors.Is(err, members.ErrNoMajority):

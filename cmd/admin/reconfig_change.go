@@ -84,7 +84,7 @@ func (c *changeFlags) change() (*members.Change, error) {
 	case steps == (listed || c.file != ""), listed && c.file != "":
 		return nil, errors.New("want either -add and -remove, or -members, or -file")
 	case listed:
-		return change, change.Replace(withKeys(c.members))
+		return change, change.Replace(addServerPrefix(c.members))
 	case !steps:
 		lines, err := javafiles.Members(c.file)
 		if err != nil {
@@ -93,7 +93,7 @@ func (c *changeFlags) change() (*members.Change, error) {
 		return change, change.Replace(lines)
 	}
 	var failures []error
-	for _, line := range withKeys(c.add) {
+	for _, line := range addServerPrefix(c.add) {
 		failures = append(failures, change.Add(line))
 	}
 	for _, id := range c.remove {
@@ -104,7 +104,7 @@ func (c *changeFlags) change() (*members.Change, error) {
 
 // addServerPrefix expands the short form 4=zk4:…, which ZooKeeper also accepts, to server.4=zk4:…. It
 // modifies lines in place.
-func withKeys(lines []string) []string {
+func addServerPrefix(lines []string) []string {
 	for i, line := range lines {
 		if line != "" && line[0] >= '0' && line[0] <= '9' {
 			lines[i] = "server." + line

@@ -32,7 +32,7 @@ type session struct {
 }
 
 func newSessions(a *cli.App) *cobra.Command {
-	var p sources
+	var p sourceFlags
 	cmd := &cobra.Command{
 		Use:   "sessions [SESSION]",
 		Short: "Show which clients are connected where, and what they hold",
@@ -88,7 +88,7 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 
 // findSessions lists the sessions of the selected ensemble, and prints notices about information that the
 // servers did not provide. unread reports the znodes that could not be read while looking for ephemerals.
-func findSessions(ctx context.Context, a *cli.App, p sources) (all []session, unread, err error) {
+func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []session, unread, err error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, nil, err

@@ -20,7 +20,7 @@ const listSessions hints.Hint = "`zooctl sessions` lists the sessions"
 // errForeignSession means that the servers do not let one client close the session of another.
 var errForeignSession = fmt.Errorf("%w: these servers let only the client itself end its session", localcluster.ErrNotForEngine)
 
-func newSessionsKill(a *cli.App, p *sources) *cobra.Command {
+func newSessionsKill(a *cli.App, p *sourceFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "kill SESSION…",
 		Short: "End sessions of other clients on embedded servers",
@@ -85,7 +85,7 @@ func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, er
 }
 
 // explainForeignSession explains how to end a session that only its own client can close.
-func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, p sources, id int64) error {
+func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, p sourceFlags, id int64) error {
 	all, _, err := findSessions(ctx, a, p)
 	if err != nil {
 		return err

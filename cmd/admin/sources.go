@@ -11,7 +11,7 @@ import (
 )
 
 // sourceFlags select additional sources of server information, besides the client ports in --servers.
-type sources struct {
+type sourceFlags struct {
 	admin, metrics uint16 // HTTP ports with metrics that the client port does not provide
 	discover       bool
 }
@@ -21,26 +21,26 @@ const sourcesHelp = `Servers answer few four-letter words unless 4lw.commands.wh
 --admin-port and --metrics-port get the missing
 numbers in other ways.`
 
-func (p *sources) flags(flags *pflag.FlagSet) {
+func (p *sourceFlags) flags(flags *pflag.FlagSet) {
 	p.adminFlag(flags)
 	p.discoverFlag(flags)
 	flags.Uint16Var(&p.metrics, "metrics-port", 0, "also read Prometheus metrics at port `N`, usually 7000")
 }
 
-func (p *sources) adminFlag(flags *pflag.FlagSet) {
+func (p *sourceFlags) adminFlag(flags *pflag.FlagSet) {
 	flags.Uint16Var(&p.admin, "admin-port", 0, "also ask the AdminServers at port `N`, usually 8080")
 }
 
-func (p *sources) discoverFlag(flags *pflag.FlagSet) {
+func (p *sourceFlags) discoverFlag(flags *pflag.FlagSet) {
 	flags.BoolVar(&p.discover, "discover", false, "also ask the other members of the ensemble")
 }
 
-func (p *sources) config(cfg ops.Config) health.Config {
+func (p *sourceFlags) config(cfg ops.Config) health.Config {
 	return health.Config{Ensemble: cfg, AdminPort: int(p.admin), MetricsPort: int(p.metrics), Discover: p.discover}
 }
 
 // monitor returns a health.Monitor for the selected ensemble.
-func monitor(ctx context.Context, a *cli.App, p sources) (*health.Monitor, error) {
+func monitor(ctx context.Context, a *cli.App, p sourceFlags) (*health.Monitor, error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {
 		return nil, err

@@ -21,7 +21,7 @@ import (
 const sampleTimeout = time.Second
 
 func newTop(a *cli.App) *cobra.Command {
-	var p sources
+	var p sourceFlags
 	interval := cli.Duration(time.Second)
 	count := 0
 	cmd := &cobra.Command{
@@ -47,13 +47,13 @@ pipe gets a line for each server and interval.
 				return err
 			}
 			defer m.Close()
-			patience, err := samplePatience(cmd, a)
+			timeout, err := resolveSampleTimeout(cmd, a)
 			if err != nil {
 				return err
 			}
 			every := time.Duration(interval)
 			if !a.Terminal || !a.CanPrompt() || a.Output != "text" || count > 0 || a.Shell.Getenv("TERM") == "dumb" {
-				return a.Print(render.Stream[usage]{Events: usages(cmd.Context(), a, m, every, patience, count), Columns: usageColumns})
+				return a.Print(render.Stream[serverLoad]{Events: streamLoads(cmd.Context(), a, m, every, timeout, count), Columns: loadColumns})
 			}
 			if trace, _ := cmd.Flags().GetBool("trace"); trace {
 				return cli.UsageErrorf(cmd, "--trace cannot be used with the full-screen display; add -n to print lines instead")
@@ -61,12 +61,12 @@ pipe gets a line for each server and interval.
 			defer a.HoldNotices()()
 			terminal := screen.Terminal{In: a.In, Out: a.Out, Environ: os.Environ()}
 			return screen.Run(cmd.Context(), terminal, func(w *screen.Window) screen.Page {
-				return newTopPage(w, m, a.PromptState().Name, every, patience)
+				return newTopPage(w, m, a.PromptState().Name, every, timeout)
 			})
 		},
 	}
 	cmd.Flags().VarP(&interval, "interval", "", "`TIME`: the time between samples")
-	spec.AlsoName(cmd.Flags(), "interval", "every")
+	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().IntVarP(&count, "count", "n", 0, "print `N` samples as lines and exit")
 	p.flags(cmd.Flags())
 	return cmd
@@ -74,7 +74,7 @@ pipe gets a line for each server and interval.
 
 // resolveSampleTimeout returns --connect-timeout if it was given, and sampleTimeout otherwise. Distant or
 // busy servers need more than the default.
-func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
+func resolveSampleTimeout(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 	if !cmd.Flags().Changed("connect-timeout") {
 		return sampleTimeout, nil
 	}
@@ -84,23 +84,23 @@ func samplePatience(cmd *cobra.Command, a *cli.App) (time.Duration, error) {
 
 // streamLoads yields the load of each server for count intervals, or indefinitely if count is 0. Each notice
 // about missing servers or metrics is printed only once.
-func usages(ctx context.Context, a *cli.App, m *health.Monitor, every, patience time.Duration, count int) iter.Seq2[usage, error] {
-	return func(yield func(usage, error) bool) {
-		earlier := m.Glance(ctx, health.Detail{}, patience).Picture()
+func streamLoads(ctx context.Context, a *cli.App, m *health.Monitor, every, timeout time.Duration, count int) iter.Seq2[serverLoad, error] {
+	return func(yield func(serverLoad, error) bool) {
+		earlier := m.Glance(ctx, health.Detail{}, timeout).Picture()
 		reported := make(map[string]bool)
 		for n := 0; count == 0 || n < count; n++ {
 			if !await.Pause(ctx, every) {
-				yield(usage{}, context.Cause(ctx))
+				yield(serverLoad{}, context.Cause(ctx))
 				return
 			}
-			s := m.Glance(ctx, health.Detail{}, patience).Picture()
+			s := m.Glance(ctx, health.Detail{}, timeout).Picture()
 			for _, note := range notesOf(s) {
 				if !reported[note] {
 					a.Notice(note)
 				}
 				reported[note] = true
 			}
-			for _, l := range usagesOf(s, earlier) {
+			for _, l := range serverLoads(s, earlier) {
 				if !yield(l, nil) {
 					return
 				}

@@ -23,40 +23,40 @@ type topPage struct {
 	window        *screen.Window
 	monitor       *health.Monitor
 	name          string
-	every         time.Duration
+	interval      time.Duration
 	answerTimeout time.Duration // how long each sample waits for a server
 
 	now, before *health.Picture
 	sample      *health.Sample // the sample from which now was derived
 	verdict     health.Verdict
-	history     map[string][]usage // by server
+	history     map[string][]serverLoad // by server
 
 	help                               bool            // the page that explains keys and columns is shown
 	clients                            bool            // the clients page is shown instead of the servers page
 	clientSample, previousClientSample *health.Picture // the last two samples that list clients
 	holders                            *health.Picture // the last sample that lists watches and ephemeral znodes
 
-	serverTable screen.Table[usage]
+	serverTable screen.Table[serverLoad]
 	clientTable screen.Table[client]
 }
 
-func newTopPage(w *screen.Window, m *health.Monitor, name string, every, patience time.Duration) *topPage {
+func newTopPage(w *screen.Window, m *health.Monitor, name string, every, timeout time.Duration) *topPage {
 	p := &topPage{
-		window: w, monitor: m, name: name, every: every, answerTimeout: patience, history: make(map[string][]usage),
-		serverTable: screen.Table[usage]{Columns: serverColumnsIn(0)}, clientTable: clientTable(),
+		window: w, monitor: m, name: name, interval: every, answerTimeout: timeout, history: make(map[string][]serverLoad),
+		serverTable: screen.Table[serverLoad]{Columns: serverColumnsIn(0)}, clientTable: clientTable(),
 	}
 	p.scheduleSample(0)
 	return p
 }
 
-// holdingsPause is the interval for listing watches and ephemeral znodes, which costs servers more than
+// holdingsInterval is the interval for listing watches and ephemeral znodes, which costs servers more than
 // metrics do.
-const holdingsPause = 10 * time.Second
+const holdingsInterval = 10 * time.Second
 
 // scheduleSample takes a sample after a delay, and schedules the next one.
 func (p *topPage) scheduleSample(pause time.Duration) {
 	detail := health.Detail{Clients: p.clients}
-	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsPause)
+	detail.Holdings = p.clients && (p.holders == nil || time.Since(p.holders.Time) > holdingsInterval)
 	p.window.Do(func(ctx context.Context) func() {
 		if pause > 0 && !await.Pause(ctx, pause) {
 			return nil
@@ -72,14 +72,14 @@ func (p *topPage) scheduleSample(pause time.Duration) {
 			if detail.Holdings {
 				p.holders = s
 			}
-			p.scheduleSample(p.every)
+			p.scheduleSample(p.interval)
 		}
 	})
 }
 
 func (p *topPage) addSample(s *health.Picture) {
 	p.before, p.now = cmp.Or(p.now, s), s
-	for _, l := range usagesOf(s, p.before) {
+	for _, l := range serverLoads(s, p.before) {
 		all := append(p.history[l.Server], l)
 		p.history[l.Server] = all[max(0, len(all)-maxSamples):]
 	}
@@ -154,7 +154,7 @@ func (p *topPage) heading(width int) screen.Row {
 
 // serverRows returns the table of servers and, if there is room, sparklines of requests and latency.
 func (p *topPage) serverRows(width, height int) []screen.Row {
-	var all []usage
+	var all []serverLoad
 	for _, s := range p.now.Servers {
 		history := p.history[s.Address]
 		all = append(all, history[len(history)-1])
@@ -220,36 +220,36 @@ func noteRows(notes []string, room int) []screen.Row {
 
 // serverColumnsIn returns the server table's columns for a window width. The headings match the health
 // command, and are truncated in a narrow window.
-func serverColumnsIn(window int) []screen.Column[usage] {
+func serverColumnsIn(window int) []screen.Column[serverLoad] {
 	const wideWindow = 89
 	outstanding, connections := 8, 7
 	if window >= wideWindow {
 		outstanding, connections = 12, 12
 	}
-	figure := func(name string, width int, of func(usage) number) screen.Column[usage] {
-		return screen.Column[usage]{
+	numberColumn := func(name string, width int, of func(serverLoad) number) screen.Column[serverLoad] {
+		return screen.Column[serverLoad]{
 			Name: name, Width: width, Number: true,
-			Cell:    func(u usage) screen.Span { return screen.Span{Text: of(u).String()} },
-			Compare: func(a, b usage) int { return of(a).compare(of(b)) },
+			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: of(u).String()} },
+			Compare: func(a, b serverLoad) int { return of(a).compare(of(b)) },
 		}
 	}
-	return []screen.Column[usage]{
+	return []screen.Column[serverLoad]{
 		{
 			Name: "SERVER", Width: 20,
-			Cell:    func(u usage) screen.Span { return screen.Span{Text: u.Server} },
-			Compare: func(a, b usage) int { return cmp.Compare(a.Server, b.Server) },
+			Cell:    func(u serverLoad) screen.Span { return screen.Span{Text: u.Server} },
+			Compare: func(a, b serverLoad) int { return cmp.Compare(a.Server, b.Server) },
 		},
-		{Name: "ROLE", Width: 9, Cell: roleOf, Compare: func(a, b usage) int { return cmp.Compare(a.Role, b.Role) }},
-		figure("REQ/S", 6, func(u usage) number { return u.Requests }),
-		figure("LATENCY", 8, func(u usage) number { return u.Latency }),
-		figure("OUTSTANDING", outstanding, func(u usage) number { return u.Outstanding }),
-		figure("CONNECTIONS", connections, func(u usage) number { return u.Connections }),
-		figure("WATCHES", 8, func(u usage) number { return u.Watches }),
-		figure("BEHIND", 7, func(u usage) number { return u.Behind }),
+		{Name: "ROLE", Width: 9, Cell: roleOf, Compare: func(a, b serverLoad) int { return cmp.Compare(a.Role, b.Role) }},
+		numberColumn("REQ/S", 6, func(u serverLoad) number { return u.Requests }),
+		numberColumn("LATENCY", 8, func(u serverLoad) number { return u.Latency }),
+		numberColumn("OUTSTANDING", outstanding, func(u serverLoad) number { return u.Outstanding }),
+		numberColumn("CONNECTIONS", connections, func(u serverLoad) number { return u.Connections }),
+		numberColumn("WATCHES", 8, func(u serverLoad) number { return u.Watches }),
+		numberColumn("BEHIND", 7, func(u serverLoad) number { return u.Behind }),
 	}
 }
 
-func roleOf(u usage) screen.Span {
+func roleOf(u serverLoad) screen.Span {
 	switch {
 	case u.Error != "":
 		return screen.Span{Text: cmp.Or(u.Role, "-"), Style: screen.Red}

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// usage is the load of one server between two samples.
-type usage struct {
+// serverLoad is the load of one server between two samples.
+type serverLoad struct {
 	Time        time.Time `json:"time"`
 	Server      string    `json:"server"`
 	Role        string    `json:"role,omitempty"`
@@ -47,9 +47,9 @@ func (n number) MarshalJSON() ([]byte, error) { return []byte(n.text("null")), n
 // String formats n for a table.
 func (n number) String() string { return n.text("-") }
 
-func (n number) text(untold string) string {
+func (n number) text(missing string) string {
 	if math.IsNaN(float64(n)) {
-		return untold
+		return missing
 	}
 	digits := 0
 	if n < 10 && n != number(math.Trunc(float64(n))) {
@@ -62,14 +62,14 @@ func (n number) text(untold string) string {
 func (n number) compare(other number) int { return cmp.Compare(float64(other), float64(n)) }
 
 // serverLoads computes the load of each server between the samples earlier and s.
-func usagesOf(s, earlier *health.Picture) []usage {
+func serverLoads(s, earlier *health.Picture) []serverLoad {
 	var newest int64
 	for _, x := range s.Servers {
 		newest = max(newest, x.Zxid)
 	}
 	unasked := s.Unasked()
 	led := len(s.Leaders()) > 0 // without the leader's zxid, an unqueried server may be ahead of newest
-	all := make([]usage, len(s.Servers))
+	all := make([]serverLoad, len(s.Servers))
 	for i := range s.Servers {
 		x, before := &s.Servers[i], &health.Server{}
 		j := slices.IndexFunc(earlier.Servers, func(y health.Server) bool { return y.Address == x.Address && y.ID == x.ID })
@@ -80,7 +80,7 @@ func usagesOf(s, earlier *health.Picture) []usage {
 			v, ok := x.Metrics[name]
 			return numberIfKnown(v, ok)
 		}
-		l := usage{
+		l := serverLoad{
 			Time: s.Time, Server: x.Address, Role: string(x.Role), Outstanding: metric(health.Outstanding),
 			Connections: metric(health.Connections), Watches: metric(health.Watches), Behind: unreported, Unasked: unasked,
 		}
@@ -102,14 +102,14 @@ func usagesOf(s, earlier *health.Picture) []usage {
 }
 
 // loadColumns are the columns of top's non-interactive output.
-var usageColumns = []render.Column[usage]{
-	{Name: "time", Cell: func(l usage) any { return l.Time }},
-	{Name: "server", Cell: func(l usage) any { return l.Server }},
-	{Name: "role", Cell: func(l usage) any { return cmp.Or(l.Role, "-") }},
-	{Name: "requests", Cell: func(l usage) any { return l.Requests }},
-	{Name: "latency", Cell: func(l usage) any { return l.Latency }},
-	{Name: "outstanding", Cell: func(l usage) any { return l.Outstanding }},
-	{Name: "connections", Cell: func(l usage) any { return l.Connections }},
-	{Name: "watches", Cell: func(l usage) any { return l.Watches }},
-	{Name: "behind", Cell: func(l usage) any { return l.Behind }},
+var loadColumns = []render.Column[serverLoad]{
+	{Name: "time", Cell: func(l serverLoad) any { return l.Time }},
+	{Name: "server", Cell: func(l serverLoad) any { return l.Server }},
+	{Name: "role", Cell: func(l serverLoad) any { return cmp.Or(l.Role, "-") }},
+	{Name: "requests", Cell: func(l serverLoad) any { return l.Requests }},
+	{Name: "latency", Cell: func(l serverLoad) any { return l.Latency }},
+	{Name: "outstanding", Cell: func(l serverLoad) any { return l.Outstanding }},
+	{Name: "connections", Cell: func(l serverLoad) any { return l.Connections }},
+	{Name: "watches", Cell: func(l serverLoad) any { return l.Watches }},
+	{Name: "behind", Cell: func(l serverLoad) any { return l.Behind }},
 }

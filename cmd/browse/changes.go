@@ -21,7 +21,7 @@ func (p *page) remove() {
 
 // mayBeAccidental reports whether a command key and the lines entered at its prompts may have been stray
 // typing. See words.go.
-func (p *page) isSlip(lines ...string) bool {
+func (p *page) mayBeAccidental(lines ...string) bool {
 	isMeant := func(line string) bool { return !mayBeWords(line) }
 	return p.inWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
 }
@@ -32,7 +32,7 @@ func (p *page) copy() {
 	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
 		if to != "" && to != from {
 			added, extends := strings.CutPrefix(to, from) // stray typing only appends to the prefilled path
-			p.confirmIf(p.inWord || (extends && p.isSlip(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
+			p.confirmIf(p.inWord || (extends && p.mayBeAccidental(added)), "Copy "+from+" to "+to+"?", func() { p.runIn(ops.Parent(from), "cp", "--", from, to) })
 		}
 	}}
 }
@@ -49,7 +49,7 @@ func (p *page) add() {
 				p.addMessage(`"-" stands for stdin: create the znode without a value, then edit it`)
 				return
 			}
-			p.confirmIf(p.isSlip(name, value), "Create "+argument.Absolute(parent, name)+"?", func() { p.create(parent, name, value) })
+			p.confirmIf(p.mayBeAccidental(name, value), "Create "+argument.Absolute(parent, name)+"?", func() { p.create(parent, name, value) })
 		}}
 	}}
 }
@@ -59,7 +59,7 @@ func (p *page) create(parent, name, value string) {
 	p.runIn(parent, "create", "-p", "--", name, value)
 	p.added = argument.Absolute(parent, name)
 	if d := p.root.find(parent); d != nil {
-		d.narrow("")
+		d.setFilter("")
 	} else if _, shown := p.root.row(parent); shown {
 		p.follow(p.root.find(ops.Parent(parent)).expand(parent))
 	}

@@ -23,11 +23,11 @@ func (p *page) runIn(dir string, words ...string) {
 	p.window.Do(func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		talk := &commandIO{page: p, ctx: ctx, answers: make(chan string, 1), keyCount: keyCount, inWord: inWord}
-		status := p.app.Nested(cli.Streams{In: talk, Out: talk, Err: talk, CanPrompt: true}).Run(ctx, words)
+		stdio := &commandIO{page: p, ctx: ctx, answers: make(chan string, 1), keyCount: keyCount, inWord: inWord}
+		status := p.app.Nested(cli.Streams{In: stdio, Out: stdio, Err: stdio, CanPrompt: true}).Run(ctx, words)
 		return func() {
 			p.running, p.failed = "", status != 0
-			if p.question == talk.asked { // the command timed out while its question was open
+			if p.question == stdio.asked { // the command timed out while its question was open
 				p.question = nil
 			}
 			p.read()
@@ -40,7 +40,7 @@ type commandIO struct {
 	page    *page
 	ctx     context.Context // the command's context
 	answers chan string
-	left    string    // the unread rest of the user's last answer
+	unread  string    // the unread rest of the user's last answer
 	asked   *question // the command's most recent question
 
 	keyCount int  // page.keyCount when the command started or was last answered
@@ -74,15 +74,15 @@ func (t *commandIO) Write(b []byte) (int, error) {
 
 // Read returns the answer to the question.
 func (t *commandIO) Read(b []byte) (int, error) {
-	if t.left == "" {
+	if t.unread == "" {
 		select {
-		case t.left = <-t.answers:
+		case t.unread = <-t.answers:
 		case <-t.ctx.Done():
 			return 0, io.EOF
 		}
 	}
-	n := copy(b, t.left)
-	t.left = t.left[n:]
+	n := copy(b, t.unread)
+	t.unread = t.unread[n:]
 	return n, nil
 }
 

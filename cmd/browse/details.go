@@ -26,7 +26,7 @@ func (p *page) details(width int) document {
 // paneRows returns the details for the pane beside the tree, with the beginning of a long value.
 func (p *page) paneRows(width int) []screen.Row {
 	d := p.details(width)
-	d.text.seek("")
+	d.text.highlight("")
 	rows, room := d.head, max(p.height/2, p.height-len(d.head)-len(d.tail))
 	for n := range d.text.count(room) {
 		rows = append(rows, d.text.draw(n, 0))

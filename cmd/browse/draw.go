@@ -39,7 +39,7 @@ func (p *page) Rows(width, height int) []screen.Row {
 	if p.pager != nil {
 		rows, position = p.pagerRows()
 	} else {
-		rows, position = p.panes(width), fmt.Sprintf("%d of %d", p.current()+1, 1+p.root.below())
+		rows, position = p.panes(width), fmt.Sprintf("%d of %d", p.selectedRow()+1, 1+p.root.rowsBelow())
 	}
 	if height >= minHeadingHeight {
 		rows = slices.Insert(rows, 0, p.heading(width, position))
@@ -99,7 +99,7 @@ func (p *page) panes(width int) []screen.Row {
 }
 
 // rowsOf draws rows of the tree.
-func (p *page) rowsOf(lines []line, width int) []screen.Row {
+func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
 	var rows []screen.Row
 	for _, l := range lines {
 		row := p.rowOf(l, width)
@@ -111,7 +111,7 @@ func (p *page) rowsOf(lines []line, width int) []screen.Row {
 	return rows
 }
 
-func (p *page) rowOf(l line, width int) screen.Row {
+func (p *page) rowOf(l treeRow, width int) screen.Row {
 	found, known := p.reader.stats[l.path]
 	mark, style := "  ", palette.Plain
 	switch {
@@ -124,7 +124,7 @@ func (p *page) rowOf(l line, width int) screen.Row {
 	}
 	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}}
 	name := palette.Text{Plain: render.Escape(render.ReadableName(ops.Base(l.path)))}
-	name.Spans = matchesIn(name.Plain, p.soughtIn(l.path))
+	name.Spans = matchesIn(name.Plain, p.highlightFor(l.path))
 	for part := range name.Parts(0, len(name.Plain)) {
 		row = append(row, span(name.Plain[part.From:part.To], cmp.Or(part.Style, style)))
 	}
@@ -142,7 +142,7 @@ func (p *page) rowOf(l line, width int) screen.Row {
 }
 
 // highlightFor returns the text to highlight in a znode's name: its parent's filter, or else the search text.
-func (p *page) soughtIn(path string) string {
+func (p *page) highlightFor(path string) string {
 	if d := p.root.find(ops.Parent(path)); d != nil && d.filter != "" {
 		return d.filter
 	}
@@ -197,7 +197,7 @@ func (p *page) bottom(width, height int) []screen.Row {
 		rows = append(rows, wrapped(m, width, style)...)
 	}
 	if p.prompt == nil && p.question == nil {
-		for _, state := range p.states() {
+		for _, state := range p.statusLines() {
 			rows = append(rows, wrapped(state, width, palette.Warning)...)
 		}
 	}
@@ -205,14 +205,14 @@ func (p *page) bottom(width, height int) []screen.Row {
 }
 
 // statusLines returns one line each for the active search, filter and running command.
-func (p *page) states() []string {
+func (p *page) statusLines() []string {
 	var states []string
 	if p.pager != nil {
 		states = append(states, p.pagerSearchState())
 	} else if p.search != nil {
 		states = append(states, p.search.String())
 	}
-	if d := p.root.narrowed(); d != nil && p.pager == nil {
+	if d := p.root.firstFiltered(); d != nil && p.pager == nil {
 		states = append(states, fmt.Sprintf("%s shows the children with %q; Esc shows all", d.path, d.filter))
 	}
 	if p.running != "" {

@@ -29,7 +29,7 @@ func treeBindings() []binding {
 		{[]string{"/"}, "/", "find", "search the whole tree for names", (*page).askSearch},
 		{[]string{"n"}, "n N", "", "go to the next match, or the one before", func(p *page) { p.selectNextMatch(1) }},
 		{[]string{"f"}, "f", "filter", "narrow the list of children as you type", (*page).askFilter},
-		{[]string{"esc"}, "Esc", "", "end the search and the filters", func(p *page) { p.endSearch(); p.root.widen() }},
+		{[]string{"esc"}, "Esc", "", "end the search and the filters", func(p *page) { p.endSearch(); p.root.clearFilters() }},
 		{[]string{"a", "insert"}, "a", "add", "create a znode below this one, as 'zooctl create -p' does", (*page).add},
 		{[]string{"e"}, "e", "edit", "edit the value, as 'zooctl edit' does", (*page).edit},
 		{[]string{"d", "delete"}, "d", "delete", "delete the znode and all below it, as 'zooctl rm -r' does", (*page).remove},
@@ -45,8 +45,8 @@ func treeBindings() []binding {
 		{keys: []string{"pgdown", "ctrl+f"}, do: func(p *page) { p.move(p.height) }},
 		{keys: []string{"ctrl+u"}, do: func(p *page) { p.move(-p.height / 2) }},
 		{keys: []string{"ctrl+d"}, do: func(p *page) { p.move(p.height / 2) }},
-		{keys: []string{"home", "g"}, do: func(p *page) { p.choose(0) }},
-		{keys: []string{"end", "G"}, do: func(p *page) { p.choose(p.root.below()) }},
+		{keys: []string{"home", "g"}, do: func(p *page) { p.selectRow(0) }},
+		{keys: []string{"end", "G"}, do: func(p *page) { p.selectRow(p.root.rowsBelow()) }},
 		{keys: []string{"N"}, do: func(p *page) { p.selectNextMatch(-1) }},
 	}
 }

@@ -16,7 +16,7 @@ type page struct {
 	window   *screen.Window
 	state    cli.PromptState
 
-	root     *dir
+	root     *branch
 	selected string // path
 	added    string // a new znode to select when it appears; cleared by the next key press
 	row      int    // the last known row of the selected znode
@@ -42,7 +42,7 @@ type page struct {
 }
 
 func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *page {
-	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newDir("/"), selected: at, outputAfterClose: heldBack}
+	p := &page{terminal: a.Nested(a.Streams()), window: w, state: a.PromptState(), root: newBranch("/"), selected: at, outputAfterClose: heldBack}
 	p.app = a.Nested(cli.Streams{In: cli.NoInput, Out: io.Discard, Err: &commandIO{page: p}})
 	p.follow(p.root)
 	p.reveal(at)
@@ -52,12 +52,12 @@ func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *p
 
 // move selects the row that is n rows further down.
 func (p *page) move(n int) {
-	rows := 1 + p.root.below()
-	p.choose(min(max(p.current()+n, 0), rows-1))
+	rows := 1 + p.root.rowsBelow()
+	p.selectRow(min(max(p.selectedRow()+n, 0), rows-1))
 }
 
-// choose selects a row.
-func (p *page) choose(row int) {
+// selectRow selects a row.
+func (p *page) selectRow(row int) {
 	for l := range p.rows(row) {
 		p.row, p.selected = row, l.path
 		break
@@ -65,7 +65,7 @@ func (p *page) choose(row int) {
 }
 
 // selectedRow returns the row of the selected znode. If the znode is gone, it selects a neighbour.
-func (p *page) current() int {
+func (p *page) selectedRow() int {
 	if p.added != "" {
 		if _, appeared := p.root.row(p.added); appeared {
 			p.selected, p.added = p.added, ""
@@ -80,20 +80,20 @@ func (p *page) current() int {
 		p.row = row + 1
 		return p.row
 	}
-	if p.root.find(ops.Parent(p.selected)).isUnread() { // the parent's children are still loading
+	if p.root.find(ops.Parent(p.selected)).isLoading() { // the parent's children are still loading
 		return p.row
 	}
-	p.choose(min(row+1, p.root.below()))
+	p.selectRow(min(row+1, p.root.rowsBelow()))
 	return p.row
 }
 
-// isUnread reports whether the children of d are not known yet.
-func (d *dir) isUnread() bool { return d != nil && !d.read && d.err == nil }
+// isLoading reports whether the children of d are not known yet.
+func (d *branch) isLoading() bool { return d != nil && !d.loaded && d.err == nil }
 
 // rows yields the rows of the tree, starting at an index.
-func (p *page) rows(from int) func(yield func(line) bool) {
-	return func(yield func(line) bool) {
-		if from == 0 && !yield(line{"/", 0, p.root}) {
+func (p *page) rows(from int) func(yield func(treeRow) bool) {
+	return func(yield func(treeRow) bool) {
+		if from == 0 && !yield(treeRow{"/", 0, p.root}) {
 			return
 		}
 		for l := range p.root.lines(max(from-1, 0), 1) {
@@ -105,14 +105,14 @@ func (p *page) rows(from int) func(yield func(line) bool) {
 }
 
 // view returns the rows in view, with the selected one among them.
-func (p *page) view() []line {
-	row := p.current()
+func (p *page) view() []treeRow {
+	row := p.selectedRow()
 	if p.height == 0 {
 		return nil // nothing was drawn yet
 	}
-	p.top = min(p.top, row, max(0, 1+p.root.below()-p.height))
+	p.top = min(p.top, row, max(0, 1+p.root.rowsBelow()-p.height))
 	p.top = max(p.top, row-p.height+1)
-	var all []line
+	var all []treeRow
 	for l := range p.rows(p.top) {
 		if len(all) >= p.height {
 			break
@@ -151,7 +151,7 @@ func (p *page) reveal(path string) {
 	for at := path; at != "/"; at = ops.Parent(at) {
 		above = append(above, ops.Parent(at))
 	}
-	p.root.widen()
+	p.root.clearFilters()
 	for i := len(above) - 1; i >= 0; i-- {
 		if above[i] != "/" && p.root.find(above[i]) == nil {
 			p.follow(p.root.find(ops.Parent(above[i])).expand(above[i]))

@@ -36,18 +36,18 @@ func (d document) row(n, match int) screen.Row {
 
 // pager is the state of a document that fills the window: the selected znode, or the help.
 type pager struct {
-	help   bool
-	top    int    // the first row in view
-	sought string // the search text entered after "/"
-	match  int    // the index of the current match
-	behind *pager // the pager that Esc returns to; nil means the tree
+	help     bool
+	top      int    // the first row in view
+	query    string // the search text entered after "/"
+	match    int    // the index of the current match
+	previous *pager // the pager that Esc returns to; nil means the tree
 }
 
 func (p *page) showValue() { p.pager = &pager{} }
 
 func (p *page) showHelp() {
 	if p.pager == nil || !p.pager.help {
-		p.pager = &pager{help: true, behind: p.pager}
+		p.pager = &pager{help: true, previous: p.pager}
 	}
 }
 
@@ -57,9 +57,9 @@ func pagerBindings() []binding {
 		return func(p *page) { p.pager.top = max(0, p.pager.top+rows(p.height)) }
 	}
 	return []binding{
-		{[]string{"esc", "q", "left"}, "Esc", "back", "go back; so do q and ←", func(p *page) { p.pager = p.pager.behind }},
+		{[]string{"esc", "q", "left"}, "Esc", "back", "go back; so do q and ←", func(p *page) { p.pager = p.pager.previous }},
 		{[]string{"up", "k"}, "↑↓", "scroll", "scroll; so do j, k, and b, Space, u, d, g, G as in less", scroll(func(int) int { return -1 })},
-		{[]string{"/"}, "/", "find", "search the text, in any case", (*page).askSought},
+		{[]string{"/"}, "/", "find", "search the text, in any case", (*page).askQuery},
 		{[]string{"n"}, "n N", "next, previous", "go to the next match, or the one before", func(p *page) { p.showMatch(p.pager.match + 1) }},
 		{[]string{"y"}, "y", "clipboard", "copy the value to the clipboard", (*page).yank},
 		{keys: []string{"N"}, do: func(p *page) { p.showMatch(p.pager.match - 1) }},
@@ -82,7 +82,7 @@ func (p *page) document() document {
 		d = document{text: helpText()}
 		d.text.wrap(p.width)
 	}
-	d.text.seek(p.pager.sought)
+	d.text.highlight(p.pager.query)
 	return d
 }
 
@@ -107,13 +107,13 @@ func (p *page) pagerRows() (rows []screen.Row, position string) {
 }
 
 // askQuery prompts for a search text and shows the first match at or below the top of the window.
-func (p *page) askSought() {
+func (p *page) askQuery() {
 	p.prompt = &prompt{question: "/", done: func(typed string) {
 		if typed == "" { // repeat the previous search, as less does
 			p.showMatch(p.pager.match + 1)
 			return
 		}
-		p.pager.sought = typed
+		p.pager.query = typed
 		d, from := p.document(), 0
 		if n := d.text.count(max(0, p.pager.top-len(d.head))); n > 0 {
 			from = d.text.rows[n-1].to
@@ -126,7 +126,7 @@ func (p *page) askSought() {
 func (p *page) showMatch(index int) {
 	d := p.document()
 	n := len(d.text.matches)
-	if p.pager.sought == "" {
+	if p.pager.query == "" {
 		p.addMessage(noSearch)
 	}
 	if n == 0 {
@@ -141,12 +141,12 @@ func (p *page) showMatch(index int) {
 
 // pagerSearchState returns the status line of the pager's search, or "" if there is no search.
 func (p *page) pagerSearchState() string {
-	if p.pager.sought == "" {
+	if p.pager.query == "" {
 		return ""
 	}
 	n := len(p.document().text.matches)
 	p.pager.match = min(p.pager.match, max(0, n-1)) // the value may have changed
-	return describeMatch(p.pager.match, n, p.pager.sought)
+	return describeMatch(p.pager.match, n, p.pager.query)
 }
 
 // helpText explains each key.

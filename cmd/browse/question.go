@@ -30,8 +30,8 @@ func (p *page) confirm(text string, strict bool, write func()) {
 }
 
 // confirmIf asks a strict question before write if accidental is set. Otherwise it calls write immediately.
-func (p *page) confirmIf(slip bool, text string, write func()) {
-	if slip {
+func (p *page) confirmIf(accidental bool, text string, write func()) {
+	if accidental {
 		p.confirm(text, true, write)
 	} else {
 		write()

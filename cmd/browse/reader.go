@@ -95,7 +95,7 @@ func (p *page) read() {
 				p.value = now
 				p.refresh() // the view may have changed during the read
 			}
-			p.nameOwner()
+			p.lookUpOwner()
 		}
 	})
 }
@@ -131,7 +131,7 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 
 func readACL(ctx context.Context, conn *ops.Conn, path string) ([]string, error) {
 	acl, _, err := conn.ACL(ctx, path)
-	if isRefusal(err) {
+	if isZnodeError(err) {
 		return []string{"unknown: " + shortError(err)}, nil
 	}
 	var entries []string
@@ -142,13 +142,13 @@ func readACL(ctx context.Context, conn *ops.Conn, path string) ([]string, error)
 }
 
 // isZnodeError reports whether err concerns a single znode rather than the connection.
-func isRefusal(err error) bool {
+func isZnodeError(err error) bool {
 	var failures ops.Failures
 	return err != nil && failures.Add(err) == nil
 }
 
 // follow keeps d's child list up to date until d is collapsed.
-func (p *page) follow(d *dir) {
+func (p *page) follow(d *branch) {
 	p.window.Do(func(ctx context.Context) func() {
 		var list children.List
 		conn, err := p.app.Conn(ctx)
@@ -165,10 +165,10 @@ func (p *page) follow(d *dir) {
 			switch {
 			case err == nil:
 				d.err = nil
-				d.read = true
-				d.list(all)
+				d.loaded = true
+				d.setChildren(all)
 				p.refresh()
-			case isRefusal(err):
+			case isZnodeError(err):
 				d.err = err
 				if errors.Is(err, ops.ErrNoNode) {
 					return // the parent's watch removes the row
@@ -182,13 +182,13 @@ func (p *page) follow(d *dir) {
 }
 
 // rereadOnChange reads the children of d again after the next change, or a while after a failed read.
-func (p *page) rereadOnChange(d *dir, list children.List) {
+func (p *page) rereadOnChange(d *branch, list children.List) {
 	p.window.Do(func(ctx context.Context) func() {
 		pause := refreshInterval
 		if list.Stale() != nil {
 			select {
 			case <-list.Stale():
-				pause = max(listPause, list.Rest())
+				pause = max(listPause, list.Cooldown())
 			case <-d.done:
 				return nil
 			case <-ctx.Done():
@@ -203,7 +203,7 @@ func (p *page) rereadOnChange(d *dir, list children.List) {
 }
 
 // lookUpOwner finds the address of the client that owns the selected ephemeral znode.
-func (p *page) nameOwner() {
+func (p *page) lookUpOwner() {
 	owner := p.reader.stats[p.selected].Stat.EphemeralOwner
 	if _, known := p.reader.clients[owner]; owner == 0 || known || time.Since(p.reader.asked) < clientsPause {
 		return

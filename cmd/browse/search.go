@@ -21,13 +21,13 @@ const (
 
 // search looks for znodes by name, in the order of the tree.
 type search struct {
-	text    string
-	found   []string
-	at      int // the match that is selected
-	visited int
-	over    bool
-	err     error
-	cancel  context.CancelFunc
+	text     string
+	found    []string
+	at       int // the match that is selected
+	visited  int
+	finished bool
+	err      error
+	cancel   context.CancelFunc
 }
 
 func (p *page) askSearch() {
@@ -66,7 +66,7 @@ func (p *page) startSearch(text string) {
 			return visited%1000 != 0 || ctx.Err() == nil
 		})
 		reportMatches()
-		return func() { s.over, s.err = true, err }
+		return func() { s.finished, s.err = true, err }
 	})
 }
 
@@ -166,15 +166,15 @@ func (s *search) String() string {
 	switch {
 	case s.err != nil:
 		state = ", stopped: " + s.err.Error()
-	case !s.over:
+	case !s.finished:
 		state = fmt.Sprintf(", searching, %d znodes so far", s.visited)
 	}
 	return describeMatch(s.at, len(s.found), s.text) + state
 }
 
-func describeMatch(index, matches int, sought string) string {
+func describeMatch(index, matches int, query string) string {
 	if matches == 0 {
-		return fmt.Sprintf("no match for %q", sought)
+		return fmt.Sprintf("no match for %q", query)
 	}
-	return fmt.Sprintf("match %d of %d for %q", index+1, matches, sought)
+	return fmt.Sprintf("match %d of %d for %q", index+1, matches, query)
 }

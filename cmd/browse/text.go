@@ -22,7 +22,7 @@ type text struct {
 	width int
 	rows  []textRow // the rows wrapped so far
 
-	sought  string
+	query   string
 	matches []palette.Span // occurrences of query
 }
 
@@ -72,7 +72,7 @@ func (t *text) addRow() bool {
 		if t.Plain[last.to-1] == '\n' {
 			next.line, next.indent = last.line+1, 0
 		} else if last.from == 0 || t.Plain[last.from-1] == '\n' {
-			next.indent = t.furtherIndent(t.Plain[last.from:last.to])
+			next.indent = t.continuationIndent(t.Plain[last.from:last.to])
 		}
 	}
 	if next.from == len(t.Plain) {
@@ -84,7 +84,7 @@ func (t *text) addRow() bool {
 }
 
 // continuationIndent returns the indentation of a line's continuation rows, given its first row.
-func (t *text) furtherIndent(first string) int {
+func (t *text) continuationIndent(first string) int {
 	indent := len(first) - len(strings.TrimLeft(first, " "))
 	if indent == 0 {
 		return 0
@@ -146,26 +146,26 @@ func (t *text) draw(n, current int) screen.Row {
 }
 
 // highlight marks all occurrences of query. An empty query clears the marks.
-func (t *text) seek(sought string) {
-	if sought != t.sought {
-		t.sought, t.matches = sought, matchesIn(t.Plain, sought)
+func (t *text) highlight(query string) {
+	if query != t.query {
+		t.query, t.matches = query, matchesIn(t.Plain, query)
 	}
 }
 
 // matchesIn returns the occurrences of query in s, ignoring case.
-func matchesIn(s, sought string) []palette.Span {
-	if sought == "" {
+func matchesIn(s, query string) []palette.Span {
+	if query == "" {
 		return nil
 	}
 	var all []palette.Span
-	s, sought = foldCase(s), foldCase(sought)
+	s, query = foldCase(s), foldCase(query)
 	for at := 0; ; {
-		i := strings.Index(s[at:], sought)
+		i := strings.Index(s[at:], query)
 		if i < 0 {
 			return all
 		}
-		all = append(all, palette.Span{From: at + i, To: at + i + len(sought), Style: palette.Match})
-		at += i + len(sought)
+		all = append(all, palette.Span{From: at + i, To: at + i + len(query), Style: palette.Match})
+		at += i + len(query)
 	}
 }
 

@@ -40,7 +40,7 @@ func FuzzWrappingAndSearchingLoseNoText(f *testing.F) {
 	f.Add("\t\t  Ⱥ 語語\n\n x ", "ⱥ", uint8(0))
 	f.Fuzz(func(t *testing.T, value, sought string, columns uint8) {
 		text, width := newText(render.Styled([]byte(value))), 4+int(columns)
-		text.seek(sought)
+		text.highlight(sought)
 		rows := rowsOf(text, width)
 		withoutBlanks := strings.NewReplacer(" ", "", "\n", "").Replace
 		if got := withoutBlanks(strings.Join(rows, "")); got != withoutBlanks(text.Plain) {

@@ -12,73 +12,73 @@ import (
 
 // branch is an expanded znode. Collapsed children are stored only as names, so a znode with 100,000 children
 // stays cheap.
-type dir struct {
+type branch struct {
 	path   string
 	all    listing
 	filter string
-	names  []string // the children that match filter
-	open   []*dir   // the expanded children, in the same order
-	read   bool     // the children have been listed
-	err    error    // why the children could not be listed
+	names  []string  // the children that match filter
+	open   []*branch // the expanded children, in the same order
+	loaded bool      // the children have been listed
+	err    error     // why the children could not be listed
 	done   chan struct{}
 }
 
-// line is a row of the tree.
-type line struct {
+// treeRow is a row of the tree.
+type treeRow struct {
 	path  string
 	depth int
-	open  *dir // nil if collapsed
+	open  *branch // nil if collapsed
 }
 
-func newDir(path string) *dir { return &dir{path: path, done: make(chan struct{})} }
+func newBranch(path string) *branch { return &branch{path: path, done: make(chan struct{})} }
 
 // index returns the sorted position of name in d.names and whether it is present.
-func (d *dir) index(name string) (int, bool) {
+func (d *branch) index(name string) (int, bool) {
 	return slices.BinarySearchFunc(d.names, name, children.Compare)
 }
 
-// below is the number of rows below d.
-func (d *dir) below() int {
+// rowsBelow is the number of rows below d.
+func (d *branch) rowsBelow() int {
 	n := len(d.names)
 	for _, sub := range d.open {
-		n += sub.below()
+		n += sub.rowsBelow()
 	}
 	return n
 }
 
 // lines yields the rows below d, after skipping a number of them.
-func (d *dir) lines(skip, depth int) iter.Seq[line] {
-	return func(yield func(line) bool) { d.yield(&skip, depth, yield) }
+func (d *branch) lines(skip, depth int) iter.Seq[treeRow] {
+	return func(yield func(treeRow) bool) { d.yield(&skip, depth, yield) }
 }
 
-func (d *dir) yield(skip *int, depth int, yield func(line) bool) bool {
+func (d *branch) yield(skip *int, depth int, yield func(treeRow) bool) bool {
 	next := 0
 	for _, sub := range d.open {
 		i, _ := d.index(ops.Base(sub.path))
-		if !d.closed(next, i, skip, depth, yield) {
+		if !d.yieldCollapsed(next, i, skip, depth, yield) {
 			return false
 		}
 		next = i + 1
 		if *skip > 0 {
 			*skip--
-		} else if !yield(line{sub.path, depth, sub}) {
+		} else if !yield(treeRow{sub.path, depth, sub}) {
 			return false
 		}
-		if n := sub.below(); *skip >= n {
+		if n := sub.rowsBelow(); *skip >= n {
 			*skip -= n
 		} else if !sub.yield(skip, depth+1, yield) {
 			return false
 		}
 	}
-	return d.closed(next, len(d.names), skip, depth, yield)
+	return d.yieldCollapsed(next, len(d.names), skip, depth, yield)
 }
 
 // yieldCollapsed yields the rows of the collapsed children d.names[from:to].
-func (d *dir) closed(from, to int, skip *int, depth int, yield func(line) bool) bool {
+func (d *branch) yieldCollapsed(from, to int, skip *int, depth int, yield func(treeRow) bool) bool {
 	skipped := min(*skip, to-from)
 	*skip -= skipped
 	for _, name := range d.names[from+skipped : to] {
-		if !yield(line{path: ops.Join(d.path, name), depth: depth}) {
+		if !yield(treeRow{path: ops.Join(d.path, name), depth: depth}) {
 			return false
 		}
 	}
@@ -86,14 +86,14 @@ func (d *dir) closed(from, to int, skip *int, depth int, yield func(line) bool) 
 }
 
 // row returns how many rows below d come before path, and whether path is a row.
-func (d *dir) row(path string) (int, bool) {
+func (d *branch) row(path string) (int, bool) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, d.path), "/"), "/")
 	i, found := d.index(name)
 	n := i
 	for _, sub := range d.open {
 		switch at := children.Compare(ops.Base(sub.path), name); {
 		case at < 0:
-			n += sub.below()
+			n += sub.rowsBelow()
 		case at == 0 && rest != "":
 			inner, ok := sub.row(path)
 			return n + 1 + inner, ok
@@ -103,7 +103,7 @@ func (d *dir) row(path string) (int, bool) {
 }
 
 // find returns the expanded znode at path, or nil.
-func (d *dir) find(path string) *dir {
+func (d *branch) find(path string) *branch {
 	if d.path == path {
 		return d
 	}
@@ -116,9 +116,9 @@ func (d *dir) find(path string) *dir {
 }
 
 // expand expands the collapsed child at path.
-func (d *dir) expand(path string) *dir {
-	sub := newDir(path)
-	i, _ := slices.BinarySearchFunc(d.open, ops.Base(path), func(s *dir, name string) int {
+func (d *branch) expand(path string) *branch {
+	sub := newBranch(path)
+	i, _ := slices.BinarySearchFunc(d.open, ops.Base(path), func(s *branch, name string) int {
 		return children.Compare(ops.Base(s.path), name)
 	})
 	d.open = slices.Insert(d.open, i, sub)
@@ -126,26 +126,26 @@ func (d *dir) expand(path string) *dir {
 }
 
 // collapse collapses the child sub and stops watching it.
-func (d *dir) collapse(sub *dir) {
-	d.open = slices.DeleteFunc(d.open, func(s *dir) bool { return s == sub })
-	sub.end()
+func (d *branch) collapse(sub *branch) {
+	d.open = slices.DeleteFunc(d.open, func(s *branch) bool { return s == sub })
+	sub.stopWatching()
 }
 
 // stopWatching stops the watches of d and its expanded descendants.
-func (d *dir) end() {
+func (d *branch) stopWatching() {
 	close(d.done)
 	for _, sub := range d.open {
-		sub.end()
+		sub.stopWatching()
 	}
 }
 
 // setChildren replaces the child list and collapses children that were deleted or filtered out.
-func (d *dir) list(all listing) {
+func (d *branch) setChildren(all listing) {
 	d.all, d.names = all, all.namesWith(d.filter)
-	d.open = slices.DeleteFunc(d.open, func(sub *dir) bool {
+	d.open = slices.DeleteFunc(d.open, func(sub *branch) bool {
 		_, found := d.index(ops.Base(sub.path))
 		if !found {
-			sub.end()
+			sub.stopWatching()
 		}
 		return !found
 	})

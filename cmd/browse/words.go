@@ -12,7 +12,7 @@ import (
 
 // harmlessKeys only navigate or copy to the clipboard. A letter that follows them still counts as a
 // deliberate command.
-const harmless = "hjklgGnNyY"
+const harmlessKeys = "hjklgGnNyY"
 
 // character returns what a key types, or "" for a key such as Enter or an arrow.
 func character(key string) string {
@@ -28,7 +28,7 @@ func character(key string) string {
 // continuesWord reports whether a key in the tree is a part of a word, given the characters just before it.
 func continuesWord(before, key string) bool {
 	isGuy := strings.EqualFold(before+key, "gu") // "guy" is the only word that spells a move, a command (undo) and its confirmation
-	return strings.Trim(before, harmless) != "" || isGuy
+	return strings.Trim(before, harmlessKeys) != "" || isGuy
 }
 
 // mayBeWords reports whether input at a prompt may be the rest of a stray word, such as "ache" after the c

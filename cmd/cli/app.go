@@ -65,7 +65,7 @@ type settings struct {
 type line struct {
 	began    time.Time
 	Words    []string
-	read     token.Line // Words, tokenized
+	parsed   token.Line // Words, tokenized
 	cmd      *cobra.Command
 	Ensemble Ensemble // the ensemble selected by flags
 	Target   *Target  // the resolved ensemble; nil until the first use
@@ -73,19 +73,19 @@ type line struct {
 	flags    *pflag.FlagSet // the global flags; nil until parsed
 	flagsFor Ensemble       // if set, authentication and TLS flags apply only to this ensemble
 
-	answer           answerState
-	answered         bool   // a YAML document was printed
+	result           resultState
+	printedYAML      bool   // a YAML document was printed
 	missing, nearest string // a path that does not exist, and a similar one that does
 
 	confirmed bool            // the user has confirmed the command's writes
 	unsaved   *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
 	selectors *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
-	departure    *subprocess.Departure
-	lastSession  *ops.Conn // the previous session, for the dialer in deprecated.go
-	service      bool      // waits for servers indefinitely
-	chosenBefore bool      // the ensemble comes from 'context use', not from a flag or environment variable
-	Running      runFlags  // flags for running a child command under a lock
+	departure        *subprocess.OfflineExit
+	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
+	service          bool      // waits for servers indefinitely
+	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
+	Running          runFlags  // flags for running a child command under a lock
 }
 
 // New returns a top-level App with default settings. newRoot builds the command tree for each invocation.
@@ -105,7 +105,7 @@ func New(in io.Reader, out, err io.Writer, getenv func(string) string, newRoot f
 func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
-	a.Line = line{began: time.Now(), departure: subprocess.NewDeparture(), Words: slices.Clone(words)}
+	a.Line = line{began: time.Now(), departure: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike a clone, it is never nil
 	a.auth = slices.Clone(a.auth)
 	defer func() {
@@ -114,15 +114,15 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 			if again, ok := r.(interface{ Stack() []byte }); ok { // re-raised from another goroutine; use the original stack
 				stack = again.Stack()
 			}
-			status = a.Report(ctx, &panicked{r, stack})
+			status = a.Report(ctx, &panicError{r, stack})
 		}
 	}()
 	root := a.Shell.newRoot(&a)
 	root.SetArgs(a.wordsForCobra(root))
-	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.read))
+	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.parsed))
 	a.Line.cmd = cmd
-	a.nameUnmatched(err)
-	a.explainEmptyAnswer(err)
+	a.reportUnmatched(err)
+	a.explainEmptyResult(err)
 	a.findNearestPath(ctx, err)
 	a.finishUnsaved(err)
 	status = a.Report(ctx, err)
@@ -149,7 +149,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkGitBash(cmd); err != nil {
 		return err
 	}
-	if err := a.completeSettings(cmd); err != nil {
+	if err := a.resolveSettings(cmd); err != nil {
 		return err
 	}
 	if err := a.resolveArguments(cmd); err != nil {
@@ -158,8 +158,8 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkRepeatedFlags(cmd); err != nil {
 		return err
 	}
-	pointToWait(a, cmd)
-	if err := a.checkStars(cmd); err != nil {
+	suggestWaitFlag(a, cmd)
+	if err := a.checkGlobs(cmd); err != nil {
 		return err
 	}
 	if err := a.checkUnknownEnsembles(cmd); err != nil {
@@ -206,19 +206,19 @@ func (a *App) Print(v render.View) error {
 
 func (a *App) printTo(w io.Writer, v render.View) error {
 	if a.Output == "yaml" {
-		if a.Line.answered && !render.IsStream(v) {
+		if a.Line.printedYAML && !render.IsStream(v) {
 			fmt.Fprintln(w, "---") // otherwise consecutive documents would merge
 		}
-		a.Line.answered = true
+		a.Line.printedYAML = true
 	}
 	out := newlineTracker{w: w}
 	columns, _ := a.Window()
 	err := render.Printer{
 		Out: &out, Format: a.Output, Terminal: a.Terminal, Width: columns,
-		Colour: palette.Wanted(a.Shell.Getenv),
+		Colour: palette.Enabled(a.Shell.Getenv),
 	}.Print(v)
-	a.Shell.MidLine = out.open
-	a.recordAnswer(v, out.used)
+	a.Shell.MidLine = out.midLine
+	a.recordResult(v, out.used)
 	return err
 }
 
@@ -233,15 +233,15 @@ func (a *App) Progress(what string, total int) *progress.Bar {
 
 // newlineTracker records whether the last byte written was a newline.
 type newlineTracker struct {
-	w    io.Writer
-	open bool
-	used bool // a byte was written
+	w       io.Writer
+	midLine bool
+	used    bool // a byte was written
 }
 
 func (e *newlineTracker) Write(b []byte) (int, error) {
 	n, err := e.w.Write(b)
 	if n > 0 {
-		e.open, e.used = b[n-1] != '\n', true
+		e.midLine, e.used = b[n-1] != '\n', true
 	}
 	return n, err
 }

@@ -17,7 +17,7 @@ import (
 func (a *App) atPrompt() bool { return a.Shell.Interactive && a.Shell.Sources == 0 }
 
 // argumentResolver rewrites a command's arguments according to their declared kinds.
-type lineArguments struct {
+type argumentResolver struct {
 	argument.Reader
 
 	ensembles []Ensemble // one per znode argument; the zero value means the command's default ensemble
@@ -25,13 +25,13 @@ type lineArguments struct {
 
 // resolveArguments rewrites the paths among the arguments and flags of cmd, before cmd reads them.
 func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
-	l := lineArguments{Reader: argument.Reader{
+	l := argumentResolver{Reader: argument.Reader{
 		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
 		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
 	args := ownArguments(cmd) // cobra passes this slice to the command
 	declared := spec.Of(cmd)
-	if err := refuseDash(cmd, declared, args); err != nil {
+	if err := rejectDash(cmd, declared, args); err != nil {
 		return err
 	}
 	for i := 0; i < len(args) && err == nil; i++ {
@@ -58,7 +58,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 }
 
 // rejectDash rejects "-" as an output file or directory. The user would expect output on stdout and get none.
-func refuseDash(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
+func rejectDash(cmd *cobra.Command, declared spec.Command, args []string) (err error) {
 	const reason = `this output cannot be written to stdout; use ./- for a file or directory named "-"`
 	if last := len(declared.Args) - 1; declared.Traits&spec.WritesLastArgument != 0 && last < len(args) {
 		if args[last] == "-" || (args[last] == "@-" && declared.KindAt(last) == spec.Location) {
@@ -82,7 +82,7 @@ func ownArguments(cmd *cobra.Command) []string {
 	return args
 }
 
-func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {
+func (l *argumentResolver) resolve(kind spec.Kind, arg string) (string, error) {
 	switch kind {
 	case spec.Znode, spec.Pattern:
 		path, on, err := l.Znode(arg)
@@ -103,7 +103,7 @@ func (l *lineArguments) resolve(kind spec.Kind, arg string) (string, error) {
 
 // chooseEnsemble converts the CONTEXT: prefix of the znode arguments into --context. All paths must refer to
 // the same ensemble.
-func (l *lineArguments) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
+func (l *argumentResolver) chooseEnsemble(cmd *cobra.Command, byFlag Ensemble) error {
 	i := slices.IndexFunc(l.ensembles, func(e Ensemble) bool { return e.Count() > 0 })
 	if i < 0 {
 		return nil

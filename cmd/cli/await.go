@@ -23,7 +23,7 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 }
 
 // suggestWaitFlag prints a notice if --timeout was probably meant to limit the wait, as it does in flock(1).
-func pointToWait(a *App, cmd *cobra.Command) {
+func suggestWaitFlag(a *App, cmd *cobra.Command) {
 	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") {
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", time.Duration(a.timeout)))
 	}

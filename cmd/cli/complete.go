@@ -40,7 +40,7 @@ const completionLimit = 500
 func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch {
-		case a.Line.read.HasDash():
+		case a.Line.parsed.HasDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case len(args) >= n:
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -51,7 +51,7 @@ func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 
 func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	const directive = cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
-	if err := a.completeSettings(cmd); err != nil {
+	if err := a.resolveSettings(cmd); err != nil {
 		return nil, cobra.ShellCompDirectiveError
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
@@ -181,10 +181,10 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 	a.Err = &bytes.Buffer{}
 	a.Terminal = false
 	a.Answerable = false
-	done, begun := words[:len(words)-1], words[len(words)-1]
-	cmd, valueOf, err := a.parseBegun(done, begun)
+	done, partial := words[:len(words)-1], words[len(words)-1]
+	cmd, valueOf, err := a.parsePartial(done, partial)
 	if spec.Of(cmd).Namesake == unixcompat.Find {
-		for _, word := range unixcompat.FindWords(begun) {
+		for _, word := range unixcompat.FindWords(partial) {
 			list = append(list, shell.Suggestion{Text: word})
 		}
 	}
@@ -203,7 +203,7 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 		text, description, _ := strings.Cut(line, "\t")
 		list = append(list, shell.Suggestion{Text: valueOf + text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
 	}
-	if strings.HasPrefix(begun, "-") {
+	if strings.HasPrefix(partial, "-") {
 		global := token.In(cmd.Root().PersistentFlags())
 		rank := func(s shell.Suggestion) int {
 			if global(s.Text) != nil {
@@ -218,18 +218,18 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 
 // parsePartial returns the command of a partially typed line, and an error if the command rejects one of its
 // flags. If the last word has the form --NAME=VALUE, valueOf is "--NAME=".
-func (a App) parseBegun(done []string, begun string) (cmd *cobra.Command, valueOf string, err error) {
-	if !strings.HasPrefix(begun, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
+func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, valueOf string, err error) {
+	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
 	}
 	a.Line.Words = done
 	root := a.Shell.newRoot(&a)
-	read := a.readLine(root, done)
+	read := a.parseLine(root, done)
 	cmd, rest, _ := root.Find(read.ForCompletion()) // the root takes any arguments
-	if flag, _, ok := strings.Cut(begun, "="); ok {
+	if flag, _, ok := strings.Cut(partial, "="); ok {
 		rest = append(rest, flag) // omit the incomplete value
 	}
-	if t := read.BegunValue(begun); t.HasValue {
+	if t := read.PartialValue(partial); t.HasValue {
 		valueOf = t.Name + "="
 	}
 	err = cmd.ParseFlags(rest)

@@ -28,14 +28,14 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 		_, _, onDisk := a.DiskSide(word)
 		_, _, elsewhere := argument.CutEnsemble(word)
 		switch {
-		case spec.Has(cmd, spec.Program) && a.Line.read.HasDash():
+		case spec.Has(cmd, spec.Program) && a.Line.parsed.HasDash():
 			return nil, cobra.ShellCompDirectiveDefault // the child command and its arguments
 		case onDisk && kind != spec.Word && !kind.IsZnode() && cmd.Flags().Lookup("at") != nil:
 			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 		case strings.HasPrefix(word, "@") && kind != spec.Word && !kind.IsZnode() && !a.Shell.InShell:
-			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteMarked(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
+			return argument.Reader{Getenv: a.Shell.Getenv}.CompleteAtFile(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 		case kind == spec.Location, elsewhere && (kind == spec.Source || (kind.IsZnode() && strings.Contains(word, ":/"))):
-			return a.completeSide(cmd, word)
+			return a.completeLocation(cmd, word)
 		case kind.IsZnode():
 			return a.completePath(cmd, word)
 		case kind == spec.File, kind == spec.Source:
@@ -48,16 +48,16 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 }
 
 // wordsToComplete prepares the tree for a completion, and returns the words that cobra completes.
-func (a *App) wordsToComplete(root *cobra.Command, begun string) []string {
+func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 	a.completeByKind(root)
-	read := a.Line.read
-	flag := read.BegunValue(begun)
+	read := a.Line.parsed
+	flag := read.PartialValue(partial)
 	var complete cobra.CompletionFunc
 	if flag.Kind == token.Flag {
 		complete = a.valueCompletion(read.Command, flag.Declared)
 	}
 	if complete == nil {
-		return append(read.ForCompletion(), begun)
+		return append(read.ForCompletion(), partial)
 	}
 	// Complete the flag value as the argument of a temporary hidden command. Registering a flag completion
 	// function would leak: cobra keeps those for the life of the process, and every invocation creates new
@@ -113,14 +113,14 @@ func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]str
 		return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp
 	}
 	if _, _, elsewhere := argument.CutEnsemble(word); elsewhere {
-		return a.completeSide(cmd, word)
+		return a.completeLocation(cmd, word)
 	}
 	return nil, cobra.ShellCompDirectiveDefault
 }
 
 // completeLocation completes word as [argument.Reader.Location] would interpret it. It queries the ensemble
 // of a named context, but never connects to a server address, which may be incomplete.
-func (a *App) completeSide(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
+func (a *App) completeLocation(cmd *cobra.Command, word string) ([]string, cobra.ShellCompDirective) {
 	if prefix, path, found := argument.CutEnsemble(word); found {
 		name, ok := strings.CutSuffix(prefix, ":")
 		if !ok || name == "" {

@@ -30,10 +30,10 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	}
 	key := t.Key()
 	if conn := a.Shell.conn(key); conn != nil {
-		if !isOver(conn) {
+		if !isSessionLost(conn) {
 			return conn, nil
 		}
-		a.Shell.keep(key, nil)
+		a.Shell.storeConn(key, nil)
 		_ = conn.Close() // the session has ended
 		if a.Shell.Opened == nil {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
@@ -46,7 +46,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.Shell.keep(key, conn), nil
+	return a.Shell.storeConn(key, conn), nil
 }
 
 func (s *ShellState) conn(key string) *ops.Conn {
@@ -57,7 +57,7 @@ func (s *ShellState) conn(key string) *ops.Conn {
 
 // storeConn caches conn under key and returns it. If another goroutine stored a connection first, storeConn
 // closes conn and returns the earlier one. A nil conn removes the entry.
-func (s *ShellState) keep(key string, conn *ops.Conn) *ops.Conn {
+func (s *ShellState) storeConn(key string, conn *ops.Conn) *ops.Conn {
 	s.mu.Lock()
 	first := s.conns[key]
 	switch {
@@ -101,7 +101,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 		return c, err
 	}
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, usual)
-	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > shortWait {
+	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > maxSilentWait {
 		c.Starting = outageReporter(a)
 		c.NoServer = c.Starting
 	}
@@ -120,7 +120,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 
 // maxSilentWait is the longest wait for servers that prints no notice. The final error reports the same cause
 // soon enough.
-const shortWait = 10 * time.Second
+const maxSilentWait = 10 * time.Second
 
 // startTimeout returns how long to retry servers that refuse connections, as they do while starting. An
 // explicit --connect-timeout takes precedence, then -w. Otherwise a service retries forever, and a command
@@ -170,11 +170,11 @@ func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx cont
 	if err != nil {
 		return orTimeout(ctx, cmd, err)
 	}
-	return orTimeout(ctx, cmd, nameVersions(ctx, cmd, conn, f(ctx, conn)))
+	return orTimeout(ctx, cmd, addVersions(ctx, cmd, conn, f(ctx, conn)))
 }
 
-// nameVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
-func nameVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err error) error {
+// addVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
+func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err error) error {
 	wanted := cmd.Flags().Lookup("version")
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok || !errors.Is(err, ops.ErrBadVersion) || wanted == nil || !wanted.Changed {
@@ -199,12 +199,12 @@ func orTimeout(ctx context.Context, cmd *cobra.Command, err error) error {
 		return err
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		return &Failure{Op: asked(cmd, bad), Path: bad.Path, Err: failure.ErrTimedOut}
+		return &Failure{Op: displayOp(cmd, bad), Path: bad.Path, Err: failure.ErrTimedOut}
 	}
 	return &Failure{Op: CommandName(cmd), Err: failure.ErrTimedOut}
 }
 
-func isOver(conn *ops.Conn) bool {
+func isSessionLost(conn *ops.Conn) bool {
 	select {
 	case <-conn.Lost():
 		return true

@@ -30,7 +30,9 @@ const RoleHold = subprocess.HolderRole
 // InterruptSelf terminates this process with SIGINT. If target is 0, the whole process group is signalled.
 //
 // Deprecated: use [ShellState.DieIfInterrupted].
-func InterruptSelf(target int) { subprocess.Death{Signal: syscall.SIGINT, Group: target == 0}.Die() }
+func InterruptSelf(target int) {
+	subprocess.SignalExit{Signal: syscall.SIGINT, Group: target == 0}.Raise()
+}
 
 // Mute leaves signals to the line editor or to a child until restore is called.
 //
@@ -226,7 +228,7 @@ func WatchSession(a *App, conn *ops.Conn) { a.watchDeparture(conn) }
 // use'.
 //
 // Deprecated: [App.Keep] does that.
-func NameChosenEnsemble(a *App) { a.nameChosenEnsemble() }
+func NameChosenEnsemble(a *App) { a.noticeSavedContext() }
 
 // KeepTrying makes the command wait for servers indefinitely.
 //

@@ -13,5 +13,5 @@ func Disposable(ctx context.Context, a *App) context.Context {
 	if a.Shell.InShell || a.Shell.Interactive {
 		return ctx
 	}
-	return session.Disposable(ctx)
+	return session.OneShot(ctx)
 }

@@ -14,7 +14,7 @@ import (
 // eval of empty output succeeds, so the script would otherwise continue against the previous ensemble. An
 // interactive shell does not exit; it is pointed at a nonexistent cluster instead.
 func (a *App) stopEvaluatingShell(cmd *cobra.Command, status int) {
-	if status == 0 || !a.wants(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
+	if status == 0 || !a.wantsFormat(render.FormatEnv) || !slices.Contains(spec.Of(cmd).Formats, render.FormatEnv) {
 		return
 	}
 	fmt.Fprintf(a.Out, "unset ZOOCTL_SERVERS ZOOCTL_CONTEXT; export ZOOCTL_CLUSTER=failed-to-start;\ncase $- in *i*) (exit %[1]d) ;; *) exit %[1]d ;; esac\n", status)

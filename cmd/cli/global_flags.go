@@ -39,7 +39,7 @@ func (a *App) GlobalFlags(flags *pflag.FlagSet) {
 // variables, such as ZOOCTL_CONNECT_TIMEOUT for --connect-timeout. Only the top-level invocation reads them;
 // commands in a shell inherit its settings. --yes has no variable, and [App.Target] reads the variables that
 // select an ensemble.
-func (a *App) completeSettings(cmd *cobra.Command) error {
+func (a *App) resolveSettings(cmd *cobra.Command) error {
 	err := a.fromEnvironment(cmd)
 	if err != nil {
 		return err

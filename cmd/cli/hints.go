@@ -22,7 +22,7 @@ import (
 func (a *App) Addressed(hint string) string {
 	var flags []string
 	e := a.Line.Ensemble
-	if value := a.Line.read.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") { // a value with "@" may contain a password
+	if value := a.Line.parsed.Value; e.Count() == 0 && a.Line.flags == nil && !strings.Contains(value("servers"), "@") { // a value with "@" may contain a password
 		e = Ensemble{Servers: value("servers"), Cluster: value("cluster"), Context: value("context")} // flag parsing failed before reaching these
 	}
 	switch {
@@ -43,7 +43,7 @@ func (a *App) Addressed(hint string) string {
 			}
 		}
 	}
-	if hint = hints.Address(hint, flags); a.atPrompt() && a.Terminal {
+	if hint = hints.WithTargetFlags(hint, flags); a.atPrompt() && a.Terminal {
 		return a.asTyped(hint)
 	}
 	return hint
@@ -57,8 +57,8 @@ func (a *App) asTyped(message string) string {
 	return message
 }
 
-// advise is [App.Notice] for a message that may have a hint in it.
-func (a *App) advise(message string) { a.Notice(a.Addressed(message)) }
+// noticeWithHint is [App.Notice] for a message that may have a hint in it.
+func (a *App) noticeWithHint(message string) { a.Notice(a.Addressed(message)) }
 
 // destinationFlags returns the flags that select cmd's destination ensemble if its last argument specifies
 // one, as in "cp /a prod:/a".
@@ -79,7 +79,7 @@ func destinationFlags(cmd *cobra.Command) []string {
 
 // hintApplies reports whether the flag that a hint suggests can be added to cmd. That flag is onlyFlag if
 // set, or else the hint's first word. A hint that suggests no flag always applies.
-func canFollow(cmd *cobra.Command, hint, onlyFlag string) bool {
+func hintApplies(cmd *cobra.Command, hint, onlyFlag string) bool {
 	if cmd == nil {
 		return true
 	}

@@ -46,7 +46,7 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 	if !a.Shell.Background {
 		return startHolder(a, cmd, args)
 	}
-	holding := subprocess.Holding{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
+	holding := subprocess.HolderProcess{PID: h.PID, In: a.In, Err: a.Err, Secrets: &a.Shell.Secrets, Signals: Signals(a)}
 	return holding.Serve(cmd.Context(), func(ctx context.Context, answer io.Writer, held func()) error {
 		a.Out = answer
 		cmd.SetContext(ctx)
@@ -72,13 +72,13 @@ func startHolder(a *App, cmd *cobra.Command, args []string) error {
 		return err
 	}
 	return subprocess.Holder{
-		Words: retypedLine(a, cmd, args), Env: resolverOf(a).BackgroundEnvironment(t), Secrets: a.Shell.TypedSecrets(), Out: a.Out, Err: a.Err,
+		Words: holderArgs(a, cmd, args), Env: resolverOf(a).BackgroundEnvironment(t), Secrets: a.Shell.TypedSecrets(), Out: a.Out, Err: a.Err,
 	}.Start(cmd.Context())
 }
 
 // holderArgs rebuilds the command line from cmd's flags, the flags inherited from the shell, and args. It
 // adds --yes because the user has already answered any prompts.
-func retypedLine(a *App, cmd *cobra.Command, args []string) []string {
+func holderArgs(a *App, cmd *cobra.Command, args []string) []string {
 	words := strings.Fields(CommandName(cmd))
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		// The shell's ensemble and connection settings are passed through the environment.

@@ -26,7 +26,7 @@ func (a *App) Warn(line string) {
 func (a *App) paintMessage(style palette.Style, text string) string {
 	f, isFile := a.Err.(*os.File)
 	onTerminal := (isFile && term.IsTerminal(int(f.Fd()))) || (a.Shell.inJob && a.Terminal)
-	if !onTerminal || !palette.Wanted(a.Shell.Getenv) {
+	if !onTerminal || !palette.Enabled(a.Shell.Getenv) {
 		return text
 	}
 	return style.Paint(text)

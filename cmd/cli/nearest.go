@@ -22,11 +22,11 @@ func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 	if isValue && word != "" && strings.Trim(word[1:], "0123456789.") == "" {
 		flag = word
 	}
-	err := misuse(cmd, "unknown flag %s", flag)
+	err := newUsageError(cmd, "unknown flag %s", flag)
 	if hint := zkcompat.Hint(word, zkcompat.InShell(cmd)); hint != "" && word != flag { // one dash and a long name
 		return &Failure{Op: CommandName(cmd), Err: err, Hint: hint}
 	}
-	if line.IsEarly(flag) {
+	if line.PrecedesCommand(flag) {
 		return &Failure{Op: CommandName(cmd), Err: err, Hint: "put the flags of a command after its name"}
 	}
 	var names []string
@@ -45,13 +45,13 @@ func unknownFlag(line token.Line, cmd *cobra.Command, flag, name string) error {
 	if isValue {
 		err.Hint = "a value that begins with - goes after '--'"
 	}
-	return withHabitHint(cmd, flag, err)
+	return withCompatHint(cmd, flag, err)
 }
 
 const operatorsNeedSpaces = "put spaces around |, && and ||, after ; and before >"
 
 // suggestCommand returns a "did you mean" hint if word looks like a misspelled subcommand of parent, or "".
-func nearCommand(parent *cobra.Command, word string) string {
+func suggestCommand(parent *cobra.Command, word string) string {
 	for _, c := range parent.Commands() {
 		for i, name := 1, c.Name(); i < len(name); i++ {
 			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {

@@ -28,12 +28,12 @@ import (
 )
 
 // panicError is a recovered panic, which indicates a bug in zooctl.
-type panicked struct {
+type panicError struct {
 	value any
 	stack []byte
 }
 
-func (p *panicked) Error() string { return fmt.Sprint(p.value) }
+func (p *panicError) Error() string { return fmt.Sprint(p.value) }
 
 // Problem is an error prepared for display as text or JSON.
 type Problem struct {
@@ -53,19 +53,19 @@ func (a *App) Report(ctx context.Context, err error) int {
 	if err == nil {
 		return 0
 	}
-	problems, status, death := a.assess(ctx, err)
+	problems, status, death := a.classify(ctx, err)
 	if parts := failure.Split(err); len(parts) > 1 {
 		problems = nil
 		for _, part := range parts {
-			more, _, _ := a.assess(ctx, part)
+			more, _, _ := a.classify(ctx, part)
 			problems = append(problems, more...)
 		}
 	}
 	if death != 0 {
-		a.Shell.planDeath(subprocess.DeathBy(death))
+		a.Shell.setExitSignal(subprocess.ExitForSignal(death))
 	}
 	a.showEach(problems)
-	if bad, ok := errors.AsType[*panicked](err); ok && a.trace {
+	if bad, ok := errors.AsType[*panicError](err); ok && a.trace {
 		_, _ = a.Err.Write(bad.stack) // stderr may be closed
 	}
 	return status
@@ -73,7 +73,7 @@ func (a *App) Report(ctx context.Context, err error) int {
 
 // classify returns the problems to show for err, the exit code, and the signal that interrupted the command
 // (0 if none).
-func (a *App) assess(ctx context.Context, err error) (problems []Problem, status int, death syscall.Signal) {
+func (a *App) classify(ctx context.Context, err error) (problems []Problem, status int, death syscall.Signal) {
 	if status, ok := errors.AsType[Reported](err); ok {
 		return nil, int(status), 0
 	}
@@ -113,7 +113,7 @@ func (a *App) Explain(err error) Problem {
 		}
 	}
 	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		p.Op = asked(a.Line.cmd, bad)
+		p.Op = displayOp(a.Line.cmd, bad)
 		p.Path = cmp.Or(bad.Path, p.Path)
 		p.Reason = bad.Err.Error()
 	}
@@ -125,11 +125,11 @@ func (a *App) Explain(err error) Problem {
 	if a.Line.cmd != nil {
 		traits = spec.Of(a.Line.cmd).Traits
 	}
-	if text := hint.For(traits, p.Path); canFollow(a.Line.cmd, text, hint.Flag) {
+	if text := hint.For(traits, p.Path); hintApplies(a.Line.cmd, text, hint.Flag) {
 		p.Hint = text
 	}
 	if hint.Advice != "" {
-		p.Hint = hints.Address(p.Hint, destinationFlags(a.Line.cmd))
+		p.Hint = hints.WithTargetFlags(p.Hint, destinationFlags(a.Line.cmd))
 	}
 	if t := a.Line.Target; t != nil {
 		p.Hint = cmp.Or(t.Hint(err, p.Path), p.Hint)
@@ -143,7 +143,7 @@ func (a *App) Explain(err error) Problem {
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
 	}
-	if _, ok := errors.AsType[*panicked](err); ok {
+	if _, ok := errors.AsType[*panicError](err); ok {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
@@ -156,7 +156,7 @@ func (a *App) Explain(err error) Problem {
 
 // displayOp returns the operation name for an error message: the command that the user typed rather than the
 // internal step that failed. "connect" is kept, because its path is a server address.
-func asked(cmd *cobra.Command, bad *ops.Error) string {
+func displayOp(cmd *cobra.Command, bad *ops.Error) string {
 	if op := CommandName(cmd); op != "" && bad.Op != "connect" {
 		return op
 	}
@@ -168,7 +168,7 @@ func (a *App) ShowProblem(p Problem) {
 	if a.Quiet && p.notNow {
 		return
 	}
-	if a.wants("json") {
+	if a.wantsFormat("json") {
 		enc := json.NewEncoder(a.Err)
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(p) // stderr may be closed
@@ -199,9 +199,9 @@ func (a *App) showEach(problems []Problem) {
 }
 
 // wantsFormat reports whether the command line requests an output format, even if flag parsing failed.
-func (a *App) wants(format string) bool {
+func (a *App) wantsFormat(format string) bool {
 	if a.IsSet["output"] {
 		return a.Output == format
 	}
-	return cmp.Or(a.Line.read.Value("output"), a.Output) == format
+	return cmp.Or(a.Line.parsed.Value("output"), a.Output) == format
 }

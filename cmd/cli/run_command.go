@@ -112,7 +112,7 @@ func RunStep(ctx context.Context, a *App, run runner.Command) (code int, err err
 		interrupted = sig.Signal
 	} else if o.Typed || o.CaughtAlone {
 		interrupted = cmp.Or(o.Caught, o.Signal)
-		a.Shell.planDeath(subprocess.DeathAfter(o))
+		a.Shell.setExitSignal(subprocess.ExitForOutcome(o))
 	}
 	if interrupted != 0 {
 		err = subprocess.Signalled{Signal: interrupted}
@@ -126,9 +126,9 @@ func (a *App) ChildResult(ctx context.Context, cmd *cobra.Command, path string, 
 	if sig, ok := errors.AsType[*runner.SignalError](err); ok {
 		return subprocess.Signalled{Signal: sig.Signal}
 	}
-	a.Shell.planDeath(subprocess.DeathAfter(o))
+	a.Shell.setExitSignal(subprocess.ExitForOutcome(o))
 	if o.Lost {
-		return subprocess.Loss(CommandName(cmd), path, o)
+		return subprocess.LeaseLostError(CommandName(cmd), path, o)
 	}
 	if err == nil {
 		return Exit(o.Code)

@@ -12,7 +12,7 @@ import (
 
 // credentialsOf returns the invocation's credential loader, which prompts on the terminal if there is one.
 func credentialsOf(a *App) *target.Credentials {
-	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.advise, Typed: typedSecrets{a.Shell}}
+	c := &target.Credentials{Getenv: a.Shell.Getenv, Notice: a.noticeWithHint, Typed: typedSecrets{a.Shell}}
 	if in, ok := a.In.(*os.File); ok && a.CanPrompt() {
 		c.Ask = func(ctx context.Context, prompt string) ([]byte, error) {
 			defer fmt.Fprintln(a.Err)

@@ -22,7 +22,7 @@ func (a *App) Selectors(cmd *cobra.Command) *selector.Tally {
 
 // reportUnmatched reports selectors that matched nothing. It is silent after an error, because the command
 // may have stopped before reaching a match.
-func (a *App) nameUnmatched(err error) {
+func (a *App) reportUnmatched(err error) {
 	if status, _ := errors.AsType[Reported](err); err == nil || status == exit.No {
 		a.Line.selectors.NameMisses()
 	}

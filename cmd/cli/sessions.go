@@ -18,7 +18,7 @@ import (
 func (a *App) Keep(ctx context.Context, service bool) *target.Sessions {
 	a.Line.service = a.Line.service || service
 	if _, err := a.Target(ctx); err == nil { // opening the first session reports the error
-		a.nameChosenEnsemble()
+		a.noticeSavedContext()
 	}
 	return a.newSessions()
 }
@@ -32,11 +32,11 @@ func (a *App) newSessions() *target.Sessions {
 	return s
 }
 
-func (a *App) nameChosenEnsemble() {
+func (a *App) noticeSavedContext() {
 	// Not advice: the message mentions 'context use' only as the cause.
-	if a.Line.chosenBefore && !a.Answerable {
+	if a.Line.usesSavedContext && !a.Answerable {
 		a.Notice("using " + a.Line.Target.Label() + ", selected by 'context use'; pass --context in scripts")
-		a.Line.chosenBefore = false // print the notice only once
+		a.Line.usesSavedContext = false // print the notice only once
 	}
 }
 
@@ -50,7 +50,7 @@ func (a *App) watchDeparture(conn *ops.Conn) {
 // cancels begin, and a later one cancels ctx.
 func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 	if !a.Shell.InShell { // a shell's other commands may need more threads
-		subprocess.KeepThreadsFew()
+		subprocess.PrepareWorkerThreads()
 	}
 	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
 	context.AfterFunc(begin, a.Line.departure.Begin)

@@ -22,7 +22,7 @@ type Job = subprocess.Line
 // StartJob runs a command line in the background on its own sessions. Its stdout goes to out, as does its
 // stderr on a terminal.
 func (a App) StartJob(ctx context.Context, out io.Writer, words []string) int {
-	line, _ := a.preview(words)
+	line, _ := a.tokenize(words)
 	a.startJob(ctx, out, words, line, true)
 	return 0
 }
@@ -37,7 +37,7 @@ func (a App) startJob(ctx context.Context, out io.Writer, words []string, line t
 	job, shared := a.Nested(streams), a.Shell
 	job.Shell = &ShellState{
 		inJob: true, InShell: true, Script: true, Interactive: a.atPrompt(), Getenv: shared.Getenv, newRoot: shared.newRoot,
-		Dir: shared.Dir, Ensemble: shared.Ensemble, kept: shared.kept, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
+		Dir: shared.Dir, Ensemble: shared.Ensemble, pinned: shared.pinned, Demo: shared.Demo, Secrets: shared.TypedSecrets(),
 	}
 	text := shell.Quote(words)
 	if spec.Has(line.Command, spec.ShellOnly) && target.HoldsSecret(text) {
@@ -85,11 +85,11 @@ func (a *App) watchedBy(line token.Line) (keys []watches.Key) {
 // StartIfLasting runs a zkCli.sh command that sets a persistent watch (addWatch) as a background job, and
 // returns once the watch is set. For any other command, started is false.
 func StartIfLasting(ctx context.Context, a *App, out func() io.Writer, words []string) (status int, started bool) {
-	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.MayLast) { // cheap check that usually avoids building another command tree
+	if a.Shell.Watches == nil || !slices.ContainsFunc(words, zkcompat.SetsPersistentWatch) { // cheap check that usually avoids building another command tree
 		return 0, false
 	}
-	line, ours := a.preview(words)
-	if !ours.Lasts {
+	line, rewritten := a.tokenize(words)
+	if !rewritten.Lasts {
 		return 0, false
 	}
 	ready, setReady := context.WithCancel(context.Background())

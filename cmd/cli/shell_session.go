@@ -41,7 +41,7 @@ func EndSession(ctx context.Context, a *App) (err error) {
 	}
 	credentialsOf(a).ForgetAdded(t)
 	for key, conn := range a.Shell.sessionsWith(t) {
-		a.Shell.keep(key, nil)
+		a.Shell.storeConn(key, nil)
 		err = cmp.Or(err, conn.Close())
 	}
 	return err
@@ -68,7 +68,7 @@ func AddIdentity(a *App, cmd *cobra.Command, scheme, secret string) error {
 	ctx, cancel := a.WithTimeout(ctx)
 	defer cancel()
 	for _, conn := range a.Shell.sessionsWith(t) {
-		if !isOver(conn) {
+		if !isSessionLost(conn) {
 			err = cmp.Or(err, conn.AddAuth(ctx, id))
 		}
 	}

@@ -30,7 +30,7 @@ type ShellState struct {
 	InShell          bool                      // commands are run by zooctl's shell
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
-	kept             *target.Kept              // the pinned ensemble; nil outside a shell and browse
+	pinned           *target.Kept              // the pinned ensemble; nil outside a shell and browse
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]
 	Sources          int                       // depth of nested source commands
@@ -46,7 +46,7 @@ type ShellState struct {
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
 	LastSignal       atomic.Int32              // the last signal
 	signals          *subprocess.Signals       // nil until Listen
-	death            subprocess.Death          // the signal to re-raise when the process exits
+	exitSignal       subprocess.SignalExit     // the signal to re-raise when the process exits
 
 	Interrupted      bool // SIGINT interrupted the command and will terminate this process
 	ChildInterrupted bool // likewise, but Ctrl-C reached only a child that owned the terminal

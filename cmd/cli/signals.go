@@ -19,9 +19,9 @@ func Signals(a *App) *subprocess.Signals { return a.Shell.signals }
 
 // setExitSignal records a signal to re-raise after the command finishes. It does nothing in a shell, which
 // keeps running.
-func (s *ShellState) planDeath(d subprocess.Death) {
-	if !s.InShell && s.death.Signal == 0 {
-		s.death = d
+func (s *ShellState) setExitSignal(d subprocess.SignalExit) {
+	if !s.InShell && s.exitSignal.Signal == 0 {
+		s.exitSignal = d
 		s.ChildInterrupted = d.Signal == syscall.SIGINT && d.Group
 		s.Interrupted = d.Signal == syscall.SIGINT && !d.Group
 	}
@@ -29,4 +29,4 @@ func (s *ShellState) planDeath(d subprocess.Death) {
 
 // DieIfInterrupted terminates the process by re-raising the keyboard signal, if any, that interrupted its
 // command.
-func (s *ShellState) DieIfInterrupted() { s.death.Die() }
+func (s *ShellState) DieIfInterrupted() { s.exitSignal.Raise() }

@@ -19,7 +19,7 @@ type (
 // resolverOf returns an ensemble resolver configured from the invocation's flags and shell state.
 func resolverOf(a *App) *target.Resolver {
 	return &target.Resolver{
-		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.kept,
+		Getenv: a.Shell.Getenv, Named: a.Line.Ensemble, Shell: a.Shell.Ensemble, Kept: a.Shell.pinned,
 		Flags:          append(slices.Clip(a.outerFlags), a.Line.boundFlags()),
 		ConnectTimeout: target.Timeout{Value: time.Duration(a.connectTimeout), Given: a.IsSet["connect-timeout"]},
 		SessionTimeout: target.Timeout{Value: time.Duration(a.sessionTimeout), Given: a.IsSet["session-timeout"]},
@@ -42,7 +42,7 @@ func (a *App) Target(ctx context.Context) (*Target, error) {
 		if a.Line.Target, err = r.Resolve(ctx, chosen); err != nil {
 			return nil, err
 		}
-		a.Line.chosenBefore = stored
+		a.Line.usesSavedContext = stored
 	}
 	return a.Line.Target, nil
 }
@@ -60,27 +60,27 @@ func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
 // default. restore undoes this.
 func (a *App) KeepEnsemble() (restore func()) {
-	ensemble, before := a.Shell.Ensemble, a.Shell.kept
+	ensemble, before := a.Shell.Ensemble, a.Shell.pinned
 	if kept, named := resolverOf(a).KeepChosen(); kept != nil {
 		a.Shell.use(kept)
 		if named {
 			a.Line.flagsFor = kept.Ensemble // authentication and TLS flags do not carry over to another ensemble after 'use'
 		}
 	}
-	return func() { a.Shell.Ensemble, a.Shell.kept = ensemble, before }
+	return func() { a.Shell.Ensemble, a.Shell.pinned = ensemble, before }
 }
 
 // UseEnsemble switches the shell's subsequent commands to e.
 func (a *App) UseEnsemble(e Ensemble) { a.Shell.use(resolverOf(a).Keep(e)) }
 
 func (s *ShellState) use(kept *target.Kept) {
-	kept.Demo = s.Demo != nil && s.kept == nil
-	s.Ensemble, s.kept = kept.Ensemble, kept
+	kept.Demo = s.Demo != nil && s.pinned == nil
+	s.Ensemble, s.pinned = kept.Ensemble, kept
 }
 
 // isDemo reports whether servers are those of this shell's demo.
 func (s *ShellState) isDemo(servers string) bool {
-	return s.kept != nil && s.kept.Demo && s.kept.Ensemble.Servers == servers
+	return s.pinned != nil && s.pinned.Demo && s.pinned.Ensemble.Servers == servers
 }
 
 // ShellEnvironment returns the environment for a system shell command that should use ensemble t.

@@ -22,15 +22,15 @@ const listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 
 // UsageErrorf returns a usage error for cmd, with a hint that points to its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
-	return &Failure{Op: CommandName(cmd), Err: misuse(cmd, format, args...)}
+	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...)}
 }
 
-func misuse(cmd *cobra.Command, format string, args ...any) *UsageError {
+func newUsageError(cmd *cobra.Command, format string, args ...any) *UsageError {
 	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(CommandName(cmd))}
 }
 
-// withHabitHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
-func withHabitHint(cmd *cobra.Command, word string, err *UsageError) error {
+// withCompatHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
+func withCompatHint(cmd *cobra.Command, word string, err *UsageError) error {
 	return &Failure{Op: CommandName(cmd), Err: err, Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+word), zkcompat.InShell(cmd))}
 }
 
@@ -78,21 +78,21 @@ func Between(least, most int) cobra.PositionalArgs {
 		case len(args) < least:
 			return UsageErrorf(cmd, "an argument is missing: want %s", wanted)
 		}
-		return withHabitHint(cmd, "…", misuse(cmd, "too many arguments: want %s, got %d", wanted, len(args)))
+		return withCompatHint(cmd, "…", newUsageError(cmd, "too many arguments: want %s, got %d", wanted, len(args)))
 	}
 }
 
 // FlagError turns cobra's error about a flag into a UsageError.
 func (a *App) FlagError(cmd *cobra.Command, err error) error {
-	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || nearCommand(cmd, word) != "") {
+	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || suggestCommand(cmd, word) != "") {
 		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
 	}
 	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
-			return unknownFlag(a.Line.read, cmd, "--"+name, name)
+			return unknownFlag(a.Line.parsed, cmd, "--"+name, name)
 		}
 		letter := "-" + bad.GetSpecifiedName()
-		return unknownFlag(a.Line.read, cmd, letter, bad.GetSpecifiedShortnames())
+		return unknownFlag(a.Line.parsed, cmd, letter, bad.GetSpecifiedShortnames())
 	}
 	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
 		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
@@ -121,11 +121,11 @@ func invalidValue(flag *pflag.Flag, value string, why error) string {
 
 // UnknownCommand returns the usage error for a word that is not a subcommand of cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
-	hint := cmp.Or(nearCommand(cmd, word), listCommands.With(strings.Fields(cmp.Or(CommandName(cmd), "commands"))))
+	hint := cmp.Or(suggestCommand(cmd, word), listCommands.With(strings.Fields(cmp.Or(CommandName(cmd), "commands"))))
 	if strings.ContainsAny(word, "|>;&") {
 		hint = operatorsNeedSpaces
 	}
-	return withHabitHint(cmd, word, &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: hint})
+	return withCompatHint(cmd, word, &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: hint})
 }
 
 // CommandGroup makes cmd a command that only has subcommands.

@@ -43,17 +43,17 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 		f, err := input.Open(cmd.Context(), v.File)
 		if err == nil {
 			defer f.Close()
-			data, err = bounded(input.Reader(cmd.Context(), f), limit)
+			data, err = readLimited(input.Reader(cmd.Context(), f), limit)
 		}
 		a.warnOfUTF16(cmd, path, data)
 		return data, true, v.wrap(cmd, path, FileError("file", v.File, err))
 	case len(args) == 0:
 		return nil, false, nil
 	case args[0] == "-":
-		data, err = bounded(input.Reader(cmd.Context(), a.In), limit)
+		data, err = readLimited(input.Reader(cmd.Context(), a.In), limit)
 		return data, true, v.wrap(cmd, path, err)
 	}
-	return []byte(args[0]), true, a.checkMarkedValue(cmd, path, args[0])
+	return []byte(args[0]), true, a.checkAtFileValue(cmd, path, args[0])
 }
 
 // warnOfUTF16 warns if data looks like the UTF-16 that Windows PowerShell's ">" writes. Values are raw bytes,
@@ -66,7 +66,7 @@ func (a *App) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
 
 // checkAtFileValue rejects a value of the form @FILE if that file exists, since the user probably meant
 // --file. A script may intend the literal text, so it only gets a warning.
-func (a *App) checkMarkedValue(cmd *cobra.Command, path, value string) error {
+func (a *App) checkAtFileValue(cmd *cobra.Command, path, value string) error {
 	name, marked := strings.CutPrefix(value, "@")
 	if !marked {
 		return nil
@@ -105,7 +105,7 @@ func (a *App) MaxValue(ctx context.Context) int {
 }
 
 // readLimited reads all of r and fails if it exceeds limit bytes.
-func bounded(r io.Reader, limit int) ([]byte, error) {
+func readLimited(r io.Reader, limit int) ([]byte, error) {
 	data, err := plaintext.ReadAll(r, limit)
 	if errors.Is(err, plaintext.ErrTooLarge) {
 		return nil, fmt.Errorf("%w: the value exceeds the request limit of %d bytes", ops.ErrTooLarge, limit)
@@ -117,11 +117,11 @@ func bounded(r io.Reader, limit int) ([]byte, error) {
 func OwnerOf(s *ops.Stat) string { return statrecord.Owner(s) }
 
 // pathResult is the JSON and YAML output of [App.PrintPath].
-type created struct {
+type pathResult struct {
 	Path string `json:"path"`
 }
 
 // PrintPath shows the path of a znode.
 func (a *App) PrintPath(path string) error {
-	return a.Print(render.Text{Text: path, Value: created{path}})
+	return a.Print(render.Text{Text: path, Value: pathResult{path}})
 }

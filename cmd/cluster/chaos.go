@@ -113,23 +113,23 @@ func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 
 // reproCommand returns a shell command that reproduces this run, including its seed. It omits the global
 // flags, because they do not affect the ensemble and may contain a password.
-func repeatLine(cmd *cobra.Command, argv []string) string {
+func reproCommand(cmd *cobra.Command, argv []string) string {
 	words := []string{"zooctl", "cluster", "run", "-n", cmd.Flag("size").Value.String()}
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Changed && f.Name != "size" {
-			words = append(words, "--"+f.Name+"="+pasteable(f.Value.String()))
+			words = append(words, "--"+f.Name+"="+quoteForShell(f.Value.String()))
 		}
 	})
 	words = append(words, "--")
 	for _, word := range argv {
-		words = append(words, pasteable(word))
+		words = append(words, quoteForShell(word))
 	}
 	return strings.Join(words, " ")
 }
 
 // quoteForShell quotes a word so that it can be pasted into a shell. If the word contains unprintable
 // characters other than newlines, it uses $'…' with escapes.
-func pasteable(word string) string {
+func quoteForShell(word string) string {
 	if flat := strings.ReplaceAll(word, "\n", ""); render.Escape(flat) == flat {
 		return shellquote.Word(word)
 	}

@@ -29,7 +29,7 @@ type choice struct {
 	name string
 	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
 	// cluster, but not to delete it or inject faults.
-	guessed string
+	guessReason string
 }
 
 // choose returns the cluster that the command line selects. That is the cluster given by name; or the cluster
@@ -43,8 +43,8 @@ func choose(a *cli.App, args []string) (choice, error) {
 	}
 	c, err := a.ChosenEnsemble()
 	switch {
-	case err == nil && c.Cluster != "" && isNameLost(a):
-		return choice{name: c.Cluster, guessed: "ZOOCTL_CLUSTER is set, but empty"}, nil
+	case err == nil && c.Cluster != "" && hasEmptyClusterVariable(a):
+		return choice{name: c.Cluster, guessReason: "ZOOCTL_CLUSTER is set, but empty"}, nil
 	case err != nil || c.Cluster != "":
 		return choice{name: c.Cluster}, err
 	case c.Servers != "":
@@ -56,12 +56,12 @@ func choose(a *cli.App, args []string) (choice, error) {
 	if former == localcluster.DefaultName && !a.Shell.InShell { // the default cluster was used last, and may have kept its data
 		return choice{name: former}, err
 	}
-	return choice{name: localcluster.DefaultName, guessed: "no cluster is in use"}, err
+	return choice{name: localcluster.DefaultName, guessReason: "no cluster is in use"}, err
 }
 
 // hasEmptyClusterVariable reports whether ZOOCTL_CLUSTER is set but empty, and nothing else selects an
 // ensemble. This happens when ZOOCTL_CLUSTER=$(zooctl cluster up --unique) fails.
-func isNameLost(a *cli.App) bool {
+func hasEmptyClusterVariable(a *cli.App) bool {
 	name, set := os.LookupEnv("ZOOCTL_CLUSTER")
 	others := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CONTEXT")
 	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
@@ -80,10 +80,10 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	case isFlag:
 		return choice{name: cluster}, nil
 	case cluster == "":
-		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " is in use, and is not a local cluster"}, nil
+		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " is in use, and is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs meaning dev here, so "down; up" must not delete another cluster.
-		return choice{name: localcluster.DefaultName, guessed: "the context " + name + " has the servers of cluster " + cluster + ", but you may mean dev"}, nil
+		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " has the servers of cluster " + cluster + ", but you may mean dev"}, nil
 	}
 	return choice{name: cluster}, nil
 }
@@ -113,15 +113,15 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
 	}
 	switch {
-	case named != "" && !exists(named): // a newer cluster may have reused its ports
+	case named != "" && !clusterExists(named): // a newer cluster may have reused its ports
 		return choice{name: named}, nil
 	case name != "":
 		return choice{name: name}, nil
 	}
-	return choice{name: cmp.Or(named, localcluster.DefaultName), guessed: "the servers in use, " + servers + ", do not belong to a local cluster"}, nil
+	return choice{name: cmp.Or(named, localcluster.DefaultName), guessReason: "the servers in use, " + servers + ", do not belong to a local cluster"}, nil
 }
 
-func exists(name string) bool {
+func clusterExists(name string) bool {
 	c, err := localcluster.Open(name)
 	if err == nil {
 		_, err = c.Size()
@@ -155,14 +155,14 @@ func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) err
 // a cluster or inject faults.
 func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
-	if err == nil && chosen.guessed == "" && len(args) == 0 && c != a.Shell.Demo {
-		if newer := newerUnchosen(a, c, chosen.name); newer != "" {
-			chosen.guessed = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, so the target is ambiguous"
+	if err == nil && chosen.guessReason == "" && len(args) == 0 && c != a.Shell.Demo {
+		if newer := newerUnselected(a, c, chosen.name); newer != "" {
+			chosen.guessReason = "cluster " + chosen.name + " is the default, but " + newer + " was started later with --unique, so the target is ambiguous"
 		}
 	}
-	if chosen.guessed != "" {
+	if chosen.guessReason != "" {
 		return &cli.Failure{
-			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessed),
+			Op: cli.CommandName(cmd), Err: errtext.New(localcluster.ErrNoCluster, "%s", chosen.guessReason),
 			Hint: nameCluster.With(),
 		}
 	}

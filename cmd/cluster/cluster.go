@@ -39,8 +39,8 @@ another cluster does so only as --context NAME.`,
 	)
 }
 
-// nodes returns the table of a cluster's servers.
-func nodes(s localcluster.Status) render.View {
+// nodeTable returns the table of a cluster's servers.
+func nodeTable(s localcluster.Status) render.View {
 	type node = localcluster.NodeStatus
 	return render.Listed[node]{Value: s, Table: render.Table[node]{Rows: render.Rows(s.Nodes), Columns: []render.Column[node]{
 		{Name: "id", Cell: func(n node) any { return n.ID }},
@@ -96,6 +96,6 @@ func printNodes(a *cli.App, act func(*localcluster.Cluster, context.Context) (lo
 		if err != nil {
 			return err
 		}
-		return a.Print(nodes(status))
+		return a.Print(nodeTable(status))
 	}
 }

@@ -58,14 +58,14 @@ func withEnvVariables(view render.View, s localcluster.Status) render.View {
 	// Clear the command line of any enclosing 'cluster run', or a proxy would assume that it started these
 	// servers.
 	noRunLine := render.Variable{Name: runLineVariable}
-	return render.Exported{View: view, Env: append(variables(s), noRunLine, name)}
+	return render.Exported{View: view, Env: append(ensembleVariables(s), noRunLine, name)}
 }
 
 // connectVariables lists the environment variables from which other programs read a connection string.
 var connectVariables = []string{"ZOOKEEPER_CONNECT", "ZOOKEEPER_SERVERS", "ZK_HOSTS", "ZK_HOST", "KAFKA_ZOOKEEPER_CONNECT"}
 
 // ensembleVariables returns the environment variables that point zooctl and other programs at an ensemble.
-func variables(s localcluster.Status) []render.Variable {
+func ensembleVariables(s localcluster.Status) []render.Variable {
 	servers := strings.Join(s.Servers, ",")
 	env := []render.Variable{{Name: "ZOOCTL_SERVERS", Value: servers}}
 	for _, name := range connectVariables {

@@ -21,7 +21,7 @@ import (
 )
 
 // shutdownTimeout limits the time to shut down the ensemble after the command exits.
-const downTime = 20 * time.Second
+const shutdownTimeout = 20 * time.Second
 
 // runLineVariable is the environment variable that holds the 'cluster run' command line up to its "--". A
 // proxy inside the run uses it to print a command that reproduces its faults.
@@ -77,7 +77,7 @@ Apache's servers are only killed and paused.`,
 		},
 	}
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "start `N` servers")
-	specFlags(a, cmd, &wanted)
+	addSpecFlags(a, cmd, &wanted)
 	faults.addTo(cmd)
 	return cmd
 }
@@ -91,22 +91,22 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, status, err := start(cmd, a, wanted)
+	c, status, err := startAttached(cmd, a, wanted)
 	if err != nil {
 		return err
 	}
-	warnOfListen(a, status)
+	warnIfExposed(a, status)
 	stopFaults := faults.start(ctx, a, c, status)
-	run.Env = append(faults.withSeed(withServers(run.Env, status)), runLineVariable+"="+repeatLine(cmd, nil))
+	run.Env = append(faults.withSeed(withServers(run.Env, status)), runLineVariable+"="+reproCommand(cmd, nil))
 	o, err := runner.Run(ctx, run, nil)
 	report := stopFaults()
 	if err != nil || o.Code != 0 {
 		logs := keepLogs(a, c)
 		if report != nil {
-			showChaos(a, report, logs, repeatLine(cmd, argv))
+			showChaos(a, report, logs, reproCommand(cmd, argv))
 		}
 	}
-	down, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTime)
+	down, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 	defer cancel()
 	failed := c.Down(down, false)
 	if failed != nil {
@@ -116,7 +116,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 }
 
 // startAttached starts an ensemble that shuts down when this process exits.
-func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
+func startAttached(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
@@ -137,7 +137,7 @@ func start(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localclus
 // withServers returns a copy of env that points programs at this ensemble. It removes variables that could
 // select another ensemble.
 func withServers(env []string, status localcluster.Status) []string {
-	set := variables(status)
+	set := ensembleVariables(status)
 	env = slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
 		name, _, _ := strings.Cut(entry, "=")
 		return name == "ZOOCTL_CLUSTER" || name == "ZOOCTL_CONTEXT" || slices.ContainsFunc(set, func(v render.Variable) bool { return v.Name == name })

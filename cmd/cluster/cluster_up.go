@@ -63,7 +63,7 @@ script.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if locationflags.HasSeed(cmd) && exists(wanted.Name) { // Up would reject this only after the seed has been read
+			if locationflags.HasSeed(cmd) && clusterExists(wanted.Name) { // Up would reject this only after the seed has been read
 				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
@@ -76,7 +76,7 @@ script.`,
 				err = use(a, wanted.Name)
 			}
 			if err == nil && unique && a.Output != render.FormatEnv {
-				err = markUnchosen(status)
+				err = markUnselected(status)
 			}
 			if errors.Is(err, localcluster.ErrPortInUse) && wanted.Ports == nil {
 				return &cli.Failure{Op: cli.CommandName(cmd), Path: wanted.Name, Err: err, Hint: movePorts.With(wanted.Name)}
@@ -88,7 +88,7 @@ script.`,
 			if wanted.Dist != "" && status.Engine != "apache" {
 				a.Notice(fmt.Sprintf("--dist is not used: the engine of cluster %s is %s", wanted.Name, status.Engine))
 			}
-			view := nodes(status)
+			view := nodeTable(status)
 			if unique {
 				view = render.Text{Text: wanted.Name, Value: status}
 			}
@@ -97,7 +97,7 @@ script.`,
 	}
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", 0, "start `N` servers (default 3)")
 	cmd.Flags().BoolVar(&unique, "unique", false, "pick an unused name and print it; keep the default ensemble")
-	specFlags(a, cmd, &wanted)
+	addSpecFlags(a, cmd, &wanted)
 	return cmd
 }
 
@@ -111,7 +111,7 @@ func announce(a *cli.App, s localcluster.Status, already, current bool) {
 	if current {
 		fmt.Fprintf(a.Err, "cluster %s is now the current ensemble%s\n", s.Name, overridingVariable(a, s))
 	}
-	warnOfListen(a, s)
+	warnIfExposed(a, s)
 }
 
 // overridingVariable returns a message suffix if an environment variable will direct later commands to

@@ -11,7 +11,7 @@ import (
 
 // warnIfExposed prints a warning if other machines may be able to reach the cluster. --quiet does not
 // suppress it.
-func warnOfListen(a *cli.App, s localcluster.Status) {
+func warnIfExposed(a *cli.App, s localcluster.Status) {
 	ip := net.ParseIP(s.Listen)
 	if ip == nil || ip.IsLoopback() {
 		return

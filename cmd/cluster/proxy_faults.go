@@ -32,7 +32,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 		}
 	}
 	if failed != nil && report.Total > 0 {
-		fmt.Fprintf(r.a.Err, "%sto repeat them:\n  %s\n", faultList(report), r.repeatLine(failed))
+		fmt.Fprintf(r.a.Err, "%sto repeat them:\n  %s\n", faultList(report), r.reproCommand(failed))
 	}
 	if failed == nil && unfired != nil {
 		r.a.Warn("--require-faults: the run fails, since a rule has never fired")
@@ -70,7 +70,7 @@ func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
 // reproCommand returns a shell command that reproduces this run, with the seed if any rule is random. It can
 // keep the global flags, because a command line with a secret in a flag has already been rejected. The
 // command selects the ensemble explicitly, since the default in the user's shell may differ.
-func (r *proxyRun) repeatLine(argv []string) string {
+func (r *proxyRun) reproCommand(argv []string) string {
 	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
 		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
@@ -88,7 +88,7 @@ func (r *proxyRun) repeatLine(argv []string) string {
 		words = slices.Insert(words, 1, "--servers", t.String())
 	}
 	for _, word := range words {
-		line = append(line, pasteable(word))
+		line = append(line, quoteForShell(word))
 	}
 	return strings.Join(line, " ")
 }

@@ -21,8 +21,8 @@ import (
 
 // After an interrupt, these timeouts limit how long the proxy waits to flush the trace and then the notices.
 const (
-	lastLines   = 3 * time.Second
-	lastNotices = time.Second
+	traceFlushTimeout  = 3 * time.Second
+	noticeFlushTimeout = time.Second
 )
 
 // proxyOutput sends the proxy's events to the trace and the summary.
@@ -83,10 +83,10 @@ func (o *proxyOutput) traceEnded() <-chan struct{} {
 // close flushes the trace and prints the summary. The proxy must already be closed.
 func (o *proxyOutput) close(ctx context.Context) (err error) {
 	if o.trace != nil {
-		if o.trace.Close(); awaitWriter(ctx, o.trace.Done(), lastLines) {
+		if o.trace.Close(); awaitWriter(ctx, o.trace.Done(), traceFlushTimeout) {
 			err = o.trace.Err()
 		} else {
-			o.notices.AddCutTrace(o.trace.Unwritten())
+			o.notices.AddTruncatedTrace(o.trace.Unwritten())
 		}
 	}
 	if o.log != nil {
@@ -95,7 +95,7 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 		}
 	}
 	o.notices.Close()
-	awaitWriter(ctx, o.notices.Done(), lastNotices)
+	awaitWriter(ctx, o.notices.Done(), noticeFlushTimeout)
 	if o.summary != nil {
 		if file, ok := o.screen.Out.(*os.File); ok && o.screen.Terminal {
 			o.screen.Width, _, _ = term.GetSize(int(file.Fd())) // width 0 on failure means no limit

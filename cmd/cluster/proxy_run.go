@@ -19,7 +19,7 @@ import (
 )
 
 // drainTimeout is how long the proxy waits for outstanding replies after the command exits.
-const lastReplies = time.Second
+const drainTimeout = time.Second
 
 // proxyRun holds the state of one invocation of the proxy command.
 type proxyRun struct {
@@ -29,7 +29,7 @@ type proxyRun struct {
 	cfg       proxy.Config
 	listeners proxy.Listeners
 	direct    *cli.Target // the ensemble at its real addresses
-	through   *cli.Target // the same ensemble at the proxy's addresses
+	proxied   *cli.Target // the same ensemble at the proxy's addresses
 }
 
 func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) error {
@@ -50,9 +50,9 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 	}
 	r.cfg.Observe, r.cfg.Problem = out.observe, out.notices.Add
 	if argv == nil {
-		return r.untilInterrupted(out)
+		return r.runUntilInterrupted(out)
 	}
-	return r.around(argv, out)
+	return r.runCommand(argv, out)
 }
 
 // listen finds the ensemble, and opens a port for each server.
@@ -82,8 +82,8 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 	if r.listeners, err = proxy.Listen(addresses, t.Servers); err != nil {
 		return listenFailure(err)
 	}
-	r.through = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
-	r.warnOfAccess()
+	r.proxied = t.Through(r.listeners.Addresses(), r.cfg.ReadOnly)
+	r.warnAboutAccess()
 	if !hasCommand && (len(dial.Auth) > 0 || dial.Kerberos != nil) {
 		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")
 	}
@@ -95,7 +95,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 
 // warnAboutAccess tells the user who can connect to the proxy, with which credentials, and whether writes are
 // allowed.
-func (r *proxyRun) warnOfAccess() {
+func (r *proxyRun) warnAboutAccess() {
 	users := "every user of this machine"
 	if !r.listeners.AreLocal() {
 		users = "everybody who can reach its ports"
@@ -112,19 +112,19 @@ func (r *proxyRun) warnOfAccess() {
 }
 
 // listenRecord is the first output record of a proxy that runs without a command.
-type listening struct {
+type listenRecord struct {
 	Type    string   `json:"type"`
 	Connect string   `json:"connect"`
 	Listen  []string `json:"listen"`
 	Servers []string `json:"servers"` // in the same order as Listen
 }
 
-func (r *proxyRun) untilInterrupted(out *proxyOutput) error {
+func (r *proxyRun) runUntilInterrupted(out *proxyOutput) error {
 	ctx, stop := cli.WhileRead(r.cmd.Context(), r.a.Out)
 	defer stop()
-	err := out.screen.Print(render.Stream[listening]{
-		Events:  render.Rows([]listening{{"listen", r.through.String(), r.through.Servers, r.direct.Servers}}),
-		Columns: []render.Column[listening]{{Name: "connect", Cell: func(l listening) any { return l.Connect }}},
+	err := out.screen.Print(render.Stream[listenRecord]{
+		Events:  render.Rows([]listenRecord{{"listen", r.proxied.String(), r.proxied.Servers, r.direct.Servers}}),
+		Columns: []render.Column[listenRecord]{{Name: "connect", Cell: func(l listenRecord) any { return l.Connect }}},
 	})
 	if err == nil {
 		p := proxy.Start(r.listeners, r.cfg)
@@ -138,9 +138,9 @@ func (r *proxyRun) untilInterrupted(out *proxyOutput) error {
 	return cmp.Or(err, r.reportFaults(nil), context.Cause(ctx))
 }
 
-func (r *proxyRun) around(argv []string, out *proxyOutput) error {
+func (r *proxyRun) runCommand(argv []string, out *proxyOutput) error {
 	ctx := r.cmd.Context()
-	run := cli.Child(r.a, argv, target.ProxiedEnvironment(r.a.ChildCommand(r.direct, argv).Env, r.through))
+	run := cli.Child(r.a, argv, target.ProxiedEnvironment(r.a.ChildCommand(r.direct, argv).Env, r.proxied))
 	if r.a.Shell.Script {
 		run.Stdin = nil // stdin holds the rest of the script, which the command must not consume
 	}
@@ -149,11 +149,11 @@ func (r *proxyRun) around(argv []string, out *proxyOutput) error {
 		return slices.Contains(connectVariables, name)
 	})
 	for _, name := range connectVariables {
-		run.Env = append(run.Env, name+"="+r.through.String())
+		run.Env = append(run.Env, name+"="+r.proxied.String())
 	}
 	p := proxy.Start(r.listeners, r.cfg)
 	o, err := runner.Run(ctx, run, nil)
-	p.Close(lastReplies)
+	p.Close(drainTimeout)
 	if unwritten := out.close(ctx); unwritten != nil { // only warn, because scripts rely on the command's exit code
 		r.a.Warn("the trace is incomplete: " + unwritten.Error())
 	}

@@ -37,7 +37,7 @@ Its bin has these scripts, which need no Java. They run this zooctl, or $ZOOCTL.
 			if err != nil {
 				return err
 			}
-			program, err := thisProgram()
+			program, err := executablePath()
 			if err == nil {
 				err = localcluster.WriteShim(dir, program)
 			}
@@ -49,9 +49,9 @@ Its bin has these scripts, which need no Java. They run this zooctl, or $ZOOCTL.
 	}
 }
 
-// thisProgram returns the path of zooctl. It prefers the path as typed, which survives an upgrade, if that
+// executablePath returns the path of zooctl. It prefers the path as typed, which survives an upgrade, if that
 // leads to the running program.
-func thisProgram() (string, error) {
+func executablePath() (string, error) {
 	exe, err := os.Executable()
 	if err != nil {
 		return "", err

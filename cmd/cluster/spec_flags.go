@@ -15,14 +15,14 @@ import (
 	"github.com/zooctl/zooctl/ops/plaintext"
 )
 
-// specFlags adds the flags that describe a new ensemble, except for its size.
-func specFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
+// addSpecFlags adds the flags that describe a new ensemble, except for its size.
+func addSpecFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
 	cmd.Flags().StringVar(&wanted.Engine, "engine", "", "`ENGINE`: embedded, the default, or apache")
 	spec.Choices(cmd.Flags(), "engine", "embedded", "apache")
 	spec.FileVar(cmd.Flags(), &wanted.Dist, "dist", "", "use the Apache distribution in `DIR`; implies --engine apache, which otherwise tries ZOOKEEPER_HOME and installed packages")
 	cmd.Flags().Var((*cli.Duration)(&wanted.Tick), "tick", "`TIME`: the servers' tickTime; sessions last 2 to 20 ticks (default 2s)")
 	cmd.Flags().BoolVar(&wanted.TLS, "tls", false, "add TLS ports, with certificates for servers and clients; embedded only")
-	cmd.Flags().Var(&secret{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
+	cmd.Flags().Var(&secretFlag{value: &wanted.Super, getenv: a.Shell.Getenv}, "super", "`@FILE|env:VAR`: where the superuser's USER:PASSWORD is")
 	cmd.Flags().StringVar(&wanted.Listen, "listen", "", "open the client ports, and no others, on the IP `ADDRESS`, such as 0.0.0.0 for containers")
 	cmd.Flags().Var((*portList)(&wanted.Ports), "ports", "`PORTS`: fixed client ports, one per server: 2181,2182,2183")
 	locationflags.AddSeed(cmd)
@@ -67,7 +67,7 @@ func (l *portList) String() string { return strings.Join(l.GetSlice(), ",") }
 func (l *portList) Type() string { return "ports" }
 
 // secretFlag reads a secret from @FILE or env:VAR, which keeps the secret out of the process arguments.
-type secret struct {
+type secretFlag struct {
 	value  *string
 	getenv func(string) string
 	source string // the flag value as typed
@@ -77,7 +77,7 @@ type secret struct {
 const secretLimit = 4 << 10
 
 // Set reads the secret.
-func (s *secret) Set(text string) error {
+func (s *secretFlag) Set(text string) error {
 	s.source = text
 	if name, ok := strings.CutPrefix(text, "env:"); ok {
 		if *s.value = s.getenv(name); *s.value == "" {
@@ -100,7 +100,7 @@ func (s *secret) Set(text string) error {
 	return nil
 }
 
-func (s *secret) String() string { return s.source }
+func (s *secretFlag) String() string { return s.source }
 
 // Type returns the value name that help shows.
-func (s *secret) Type() string { return "secret" }
+func (s *secretFlag) Type() string { return "secret" }

@@ -25,7 +25,7 @@ const maxMerges = 10
 // add adds the contexts in a YAML mapping. merges is the remaining depth allowed for merge keys.
 func (c *catalog) add(n *yaml.Node, merges int) error {
 	lines := make(map[string]int)
-	if n = resolved(n); n.Kind != yaml.MappingNode {
+	if n = resolveAlias(n); n.Kind != yaml.MappingNode {
 		if n.Tag == "!!null" {
 			return nil
 		}
@@ -35,10 +35,10 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
 		if key.Tag == "!!merge" {
-			merged = append(merged, sources(value)...)
+			merged = append(merged, mergeSources(value)...)
 			continue
 		}
-		name := resolved(key).Value
+		name := resolveAlias(key).Value
 		if line := lines[name]; line > 0 {
 			return fmt.Errorf("line %d: context %q is already defined on line %d", key.Line, name, line)
 		}
@@ -84,13 +84,13 @@ var contextFields = sync.OnceValue(func() map[string]bool {
 })
 
 func checkFields(n *yaml.Node) error {
-	if n = resolved(n); n.Kind != yaml.MappingNode {
+	if n = resolveAlias(n); n.Kind != yaml.MappingNode {
 		return nil
 	}
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key := n.Content[i]
 		if key.Tag == "!!merge" {
-			for _, m := range sources(n.Content[i+1]) {
+			for _, m := range mergeSources(n.Content[i+1]) {
 				if err := checkFields(m); err != nil {
 					return err
 				}
@@ -105,14 +105,14 @@ func checkFields(n *yaml.Node) error {
 }
 
 // mergeSources returns the mappings that the value of a merge key ("<<") refers to.
-func sources(n *yaml.Node) []*yaml.Node {
-	if n = resolved(n); n.Kind == yaml.SequenceNode {
+func mergeSources(n *yaml.Node) []*yaml.Node {
+	if n = resolveAlias(n); n.Kind == yaml.SequenceNode {
 		return n.Content
 	}
 	return []*yaml.Node{n}
 }
 
-func resolved(n *yaml.Node) *yaml.Node {
+func resolveAlias(n *yaml.Node) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		return n.Alias
 	}

@@ -54,7 +54,7 @@ func (d Dirs) PutContext(name string, c Context, replace bool) error {
 		}
 		yamltext.Quote(&value)
 		all[name] = c
-		if at := keyIn(contexts, name); at >= 0 {
+		if at := keyIndex(contexts, name); at >= 0 {
 			contexts.Content[at+1] = &value
 			return nil
 		}
@@ -69,7 +69,7 @@ func (d Dirs) RemoveContext(name string) error {
 		if _, found := all[name]; !found {
 			return ErrNoContext
 		}
-		at := keyIn(contexts, name)
+		at := keyIndex(contexts, name)
 		if at < 0 {
 			return errors.New("the context is defined through a YAML merge key (<<): remove it by hand")
 		}
@@ -111,7 +111,7 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 	if err := change(all, contextsIn(&doc)); err != nil {
 		return err
 	}
-	plainMerges(&doc)
+	clearMergeTags(&doc)
 	if text, err = yamltext.Marshal(&doc); err != nil {
 		return err
 	}
@@ -122,12 +122,12 @@ func (d Dirs) edit(change func(all map[string]Context, contexts *yaml.Node) erro
 }
 
 // clearMergeTags removes the !!merge tag that the YAML library would otherwise print before "<<".
-func plainMerges(n *yaml.Node) {
+func clearMergeTags(n *yaml.Node) {
 	if n.Tag == "!!merge" {
 		n.Tag = ""
 	}
 	for _, c := range n.Content {
-		plainMerges(c)
+		clearMergeTags(c)
 	}
 }
 
@@ -138,12 +138,12 @@ func contextsIn(doc *yaml.Node) *yaml.Node {
 		*doc = yaml.Node{Kind: yaml.DocumentNode, HeadComment: comments, Content: []*yaml.Node{{Kind: yaml.MappingNode}}}
 	}
 	root := doc.Content[0]
-	at := keyIn(root, "contexts")
+	at := keyIndex(root, "contexts")
 	if at < 0 {
 		root.Content = append(root.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: "contexts"}, &yaml.Node{Kind: yaml.MappingNode})
 		at = len(root.Content) - 2
 	}
-	if value := resolved(root.Content[at+1]); value.Kind == yaml.MappingNode {
+	if value := resolveAlias(root.Content[at+1]); value.Kind == yaml.MappingNode {
 		if len(value.Content) == 0 {
 			value.Style = 0 // the flow style of "{}" would put all new entries on one line
 		}
@@ -153,10 +153,10 @@ func contextsIn(doc *yaml.Node) *yaml.Node {
 	return root.Content[at+1]
 }
 
-// keyIn returns the index of a key in a mapping, or -1. Its value follows it.
-func keyIn(mapping *yaml.Node, name string) int {
+// keyIndex returns the index of a key in a mapping, or -1. Its value follows it.
+func keyIndex(mapping *yaml.Node, name string) int {
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
-		if k := mapping.Content[i]; k.Tag != "!!merge" && resolved(k).Value == name {
+		if k := mapping.Content[i]; k.Tag != "!!merge" && resolveAlias(k).Value == name {
 			return i
 		}
 	}

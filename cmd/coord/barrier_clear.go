@@ -13,7 +13,7 @@ import (
 )
 
 func newBarrierClear(a *cli.App) *cobra.Command {
-	return gateCommand(a, &cobra.Command{
+	return barrierToggleCommand(a, &cobra.Command{
 		Use:   "clear PATH",
 		Short: "Open a barrier for all waiters",
 		Long: `Open a barrier, so that all processes that wait there continue.

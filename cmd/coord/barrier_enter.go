@@ -18,20 +18,20 @@ import (
 const prepareMeeting hints.Hint = "if it was made for this barrier, `zooctl set {path} {value}` prepares it and keeps its ACL; otherwise use a path that does not exist yet"
 
 // barrierFlags are the flags that 'barrier enter' and 'barrier run' share.
-type meetingFlags struct {
+type barrierFlags struct {
 	n     int
 	round string
 	id    string
 }
 
-func (c *meetingFlags) flag(cmd *cobra.Command) {
+func (c *barrierFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().IntVarP(&c.n, "members", "n", 0, "wait for `N` processes, this one included")
 	cmd.Flags().StringVar(&c.round, "round", "", "`NAME`: meet in this round only, which has its own path below PATH")
 	cmd.Flags().StringVar(&c.id, "id", "", "count processes with the same `ID` once, such as a restarted one")
 }
 
 // barrierPath validates the flags and returns the barrier's path, including --round.
-func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
+func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, error) {
 	if c.n < 1 {
 		return "", cli.UsageErrorf(cmd, "-n N is missing or less than 1; specify the number of processes to wait for")
 	}
@@ -46,7 +46,7 @@ func (c *meetingFlags) place(cmd *cobra.Command, path string) (string, error) {
 
 func newBarrierEnter(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
-	var meet meetingFlags
+	var meet barrierFlags
 	cmd := &cobra.Command{
 		Use:   "enter PATH -n N [-w TIME]",
 		Short: "Wait until N processes have arrived",
@@ -73,13 +73,13 @@ Exit codes:
   ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := meet.place(cmd, a.Path(args[0]))
+			path, err := meet.barrierPath(cmd, a.Path(args[0]))
 			if err != nil {
 				return err
 			}
 			m := barrier.NewMeeting(path, meet.n)
 			m.ID = meet.id
-			err = a.Await(cmd, w, path, notOpenedError(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
+			err = a.Await(cmd, w, path, notOpenedReason(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
 				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
 			})
@@ -90,6 +90,6 @@ Exit codes:
 		},
 	}
 	w.Flag(cmd)
-	meet.flag(cmd)
+	meet.addFlags(cmd)
 	return cmd
 }

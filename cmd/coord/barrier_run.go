@@ -21,7 +21,7 @@ import (
 
 func newBarrierRun(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
-	var meet meetingFlags
+	var meet barrierFlags
 	var leave time.Duration
 	var halt bool
 	cmd := a.RunsCommand(&cobra.Command{
@@ -47,23 +47,23 @@ Exit codes:
   zooctl barrier run /job/nightly -n 3 --round "$(date +%F)" -w 10m -- ./job.sh`,
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.Exits(exit.No)),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
-		path, err := meet.place(cmd, paths[0])
+		path, err := meet.barrierPath(cmd, paths[0])
 		if err != nil {
 			return err
 		}
-		o, err := inBarrier(a, cmd, path, meet.n, w, leave, barrier.Options{ID: meet.id, Halt: halt}, argv)
+		o, err := runInBarrier(a, cmd, path, meet.n, w, leave, barrier.Options{ID: meet.id, Halt: halt}, argv)
 		return a.ChildResult(cmd.Context(), cmd, path, o, err)
 	})
 	w.Flag(cmd)
-	meet.flag(cmd)
+	meet.addFlags(cmd)
 	cmd.Flags().Var((*cli.Duration)(&leave), "leave-wait", "`TIME`: wait at most this long for the other commands to end")
 	cmd.Flags().BoolVar(&halt, "halt", false, "stop CMD if the command of any member fails")
 	return cmd
 }
 
 // runInBarrier enters the double barrier at path, and runs argv once n members have arrived.
-func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
-	run, err := childUnder(a, cmd, argv, path)
+func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFlag, leave time.Duration, opts barrier.Options, argv []string) (o runner.Outcome, err error) {
+	run, err := commandUnderLocks(a, cmd, argv, path)
 	if err == nil {
 		err = run.Check()
 	}
@@ -71,7 +71,7 @@ func inBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.WaitFla
 		return o, err
 	}
 	ctx := cmd.Context()
-	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", notOpenedError(n))
+	errTimeout := errtext.New(recipes.ErrWaitTimeout, "%s", notOpenedReason(n))
 	a.NotifyStatus(runner.EventWaiting, path)
 	err = a.Keep(ctx, false).RunFor(ctx, time.Duration(w.Time), errTimeout, func(entering context.Context, conn *ops.Conn) error {
 		if err := saveForeignReady(entering, a, conn, path); err != nil {
@@ -101,4 +101,4 @@ func saveForeignReady(ctx context.Context, a *cli.App, conn *ops.Conn, path stri
 }
 
 // notOpenedReason returns the timeout message for a barrier of n members.
-func notOpenedError(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }
+func notOpenedReason(n int) string { return fmt.Sprintf("fewer than %d processes have arrived", n) }

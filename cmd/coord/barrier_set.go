@@ -13,13 +13,13 @@ import (
 )
 
 // barrierState is the JSON and YAML output of 'barrier set' and 'barrier clear'.
-type gate struct {
+type barrierState struct {
 	Path   string `json:"path"`
 	Closed bool   `json:"closed"`
 }
 
 func newBarrierSet(a *cli.App) *cobra.Command {
-	return gateCommand(a, &cobra.Command{
+	return barrierToggleCommand(a, &cobra.Command{
 		Use:   "set PATH",
 		Short: "Close a barrier",
 		Long: `Close a barrier, so that 'barrier wait' blocks until 'barrier clear'.
@@ -41,15 +41,15 @@ not put one barrier below another.`,
 	})
 }
 
-// gateCommand returns a command that opens or closes a barrier with f.
-func gateCommand(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
+// barrierToggleCommand returns a command that opens or closes a barrier with f.
+func barrierToggleCommand(a *cli.App, cmd *cobra.Command, closed bool, f func(ctx context.Context, conn *ops.Conn, path string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		path := a.Path(args[0])
 		return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 			if err := f(ctx, conn, path); err != nil {
 				return err
 			}
-			return a.Print(render.Silent{Value: gate{path, closed}})
+			return a.Print(render.Silent{Value: barrierState{path, closed}})
 		})
 	}
 	return cmd

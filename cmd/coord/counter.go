@@ -27,7 +27,7 @@ func newCounter(a *cli.App) *cobra.Command {
 }
 
 // counterValue is the JSON and YAML output of the counter commands.
-type count struct {
+type counterValue struct {
 	Path  string `json:"path"`
 	Value int64  `json:"value"`
 }
@@ -51,7 +51,7 @@ func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, 
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: count{path, v}})
+			return a.Print(render.Text{Text: strconv.FormatInt(v, 10), Value: counterValue{path, v}})
 		})
 	}
 	cmd.Flags().Var(&format, "format", "`FORMAT`: how the number is stored: text (kazoo's Counter), int32 (Curator's SharedCount) or int64 (Curator's DistributedAtomicLong)")

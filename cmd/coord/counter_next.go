@@ -32,7 +32,7 @@ are 4294967295 numbers.`,
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Text{Text: strconv.FormatUint(uint64(n), 10), Value: count{path, int64(n)}})
+				return a.Print(render.Text{Text: strconv.FormatUint(uint64(n), 10), Value: counterValue{path, int64(n)}})
 			})
 		},
 	}

@@ -36,7 +36,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
 			var leader *election.Leader // kept across retries, so that its successor is not asked too
-			no := ""
+			notResigned := ""
 			err := a.Await(cmd, w, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
 				if leader == nil {
 					leader, err = election.Current(ctx, conn, path)
@@ -44,9 +44,9 @@ Exit codes:
 				switch {
 				case err != nil:
 				case leader == nil:
-					no = "nobody leads"
+					notResigned = "nobody leads"
 				case id != "" && leader.ID != id:
-					no = leader.ID + " leads"
+					notResigned = leader.ID + " leads"
 				default:
 					err = election.Resign(ctx, conn, leader, now, try)
 				}
@@ -55,8 +55,8 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if no != "" {
-				a.Notice(cli.Label(cli.CommandName(cmd), path) + no)
+			if notResigned != "" {
+				a.Notice(cli.Label(cli.CommandName(cmd), path) + notResigned)
 				return cli.Reported(exit.No)
 			}
 			return a.Print(render.Silent{Value: leader})

@@ -86,7 +86,7 @@ Exit codes:
 	j.script.Flag(cmd)
 	j.Every = defaultHealthInterval
 	cmd.Flags().Var((*cli.Duration)(&j.Every), "every", "`TIME`: how often to run the health check")
-	spec.AlsoName(cmd.Flags(), "every", "interval")
+	spec.AliasFlag(cmd.Flags(), "every", "interval")
 	a.RunFlags(cmd)
 	return cmd
 }

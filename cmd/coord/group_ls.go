@@ -48,7 +48,7 @@ A group without members is no error.`,
 }
 
 // setDetails fills in the member's data and join time.
-func (m *member) describe(e members.Entry) {
+func (m *member) setDetails(e members.Entry) {
 	data := render.Bytes(e.Data)
 	m.Payload, m.Since = &data, &e.Since
 }
@@ -69,7 +69,7 @@ func membersView(all []members.Entry, long bool) render.View {
 	for i, e := range all {
 		rows[i].ID = e.ID
 		if long {
-			rows[i].describe(e)
+			rows[i].setDetails(e)
 		}
 	}
 	columns := []render.Column[member]{{Name: "id", Cell: func(m member) any { return m.ID }}}

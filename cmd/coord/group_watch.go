@@ -71,7 +71,7 @@ func memberChanges(changes iter.Seq2[members.Change, error]) iter.Seq2[memberCha
 		for c, err := range changes {
 			m := memberChange{Time: c.Time, Kind: signs[c.Kind].word, member: member{ID: c.ID}}
 			if c.Kind != watch.Deleted {
-				m.describe(c.Entry)
+				m.setDetails(c.Entry)
 			}
 			if !yield(m, err) {
 				return

@@ -49,7 +49,7 @@ func TestPausedWaiterQueuesAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmdtest.Release(t, h)
-	l.Ends(0)
+	l.ExpectExit(0)
 }
 
 // TestLockLostBeforeTheCommandQueuesAgain: a client that loses the lock before its command has
@@ -63,12 +63,12 @@ func TestLockLostBeforeTheCommandQueuesAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "--lock-delay", "1h", "--session-timeout", "4s", "--", "sh", "-c", "exit 3")
-	clustertest.Until(t, "it has the lock and waits", func() bool { return strings.Contains(l.Said(), "waiting 1h") })
+	clustertest.Until(t, "it has the lock and waits", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
 	if err := c.Delete(t.Context(), mark, ops.Any); err != nil {
 		t.Fatal(err)
 	}
 	deleteChildren(t, c, "/l")
-	l.Ends(3)
+	l.ExpectExit(3)
 }
 
 // TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict: nothing has run, so the status is not that of a lost job.
@@ -81,13 +81,13 @@ func TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict(t *testing.T) {
 	}
 	const wait = 3 * time.Second
 	l := cmdtest.Start(t, servers, "lock", "run", "/l", "-w", wait.String(), "-E", "9", "--lock-delay", "1h", "--session-timeout", "4s", "--", "true")
-	clustertest.Until(t, "it has the lock and waits", func() bool { return strings.Contains(l.Said(), "waiting 1h") })
+	clustertest.Until(t, "it has the lock and waits", func() bool { return strings.Contains(l.OutputSoFar(), "waiting 1h") })
 	time.Sleep(wait) // nothing shows that -w has passed
 	if err := c.Delete(t.Context(), "/l.held", ops.Any); err != nil {
 		t.Fatal(err)
 	}
 	deleteChildren(t, c, "/l")
-	l.Ends(9)
+	l.ExpectExit(9)
 }
 
 func deleteChildren(t *testing.T, c *ops.Conn, path string) {
@@ -118,7 +118,7 @@ func TestSignalWhileTheLockIsGranted(t *testing.T) {
 		go func() { released <- h.Release(t.Context()) }()
 		time.Sleep(time.Duration(turn%10) * time.Millisecond) // another moment each time
 		l.Signal(syscall.SIGTERM)
-		l.Ends(143)
+		l.ExpectExit(143)
 		if err := <-released; err != nil {
 			t.Fatal(err)
 		}
@@ -139,9 +139,9 @@ func TestSignalEndsTheWait(t *testing.T) {
 		l := cmdtest.Start(t, servers, "lock", "run", "/l", "--", "echo", "it runs")
 		cmdtest.AwaitContenders(t, c, "/l", 2)
 		l.Signal(s)
-		l.Ends(128 + int(s))
+		l.ExpectExit(128 + int(s))
 		cmdtest.AwaitContenders(t, c, "/l", 1)
-		if said := l.Said(); said != "" {
+		if said := l.OutputSoFar(); said != "" {
 			t.Errorf("%v: it says %q", s, said)
 		}
 	}
@@ -168,7 +168,7 @@ func TestLockedCommandHasTheTerminal(t *testing.T) {
 	}
 	w.Send("\x03")
 	w.Expect("interrupted\r\n")
-	w.EndsClean(5)
+	w.ExpectCleanExit(5)
 }
 
 // TestStatusOfABusyLock: without the lock the status is 75, or what -E says, on the command line
@@ -189,8 +189,8 @@ func TestStatusOfABusyLock(t *testing.T) {
 		{[]string{"/free", "--try", "-E", "9", "--", "sh", "-c", "exit 75"}, 75},
 	} {
 		args := append([]string{"lock", "run"}, run.args...)
-		cmdtest.Start(t, servers, args...).Ends(run.status)
-		cmdtest.Start(t, servers, "shell", "-c", shell.Quote(args)).Ends(run.status)
+		cmdtest.Start(t, servers, args...).ExpectExit(run.status)
+		cmdtest.Start(t, servers, "shell", "-c", shell.Quote(args)).ExpectExit(run.status)
 	}
 	cmdtest.Release(t, h)
 }
@@ -231,7 +231,7 @@ func TestKilledWaiter(t *testing.T) {
 				return len(names)
 			}
 			holds := command(servers, "sh", "-c", "echo it runs; exec sleep 1000")
-			clustertest.Until(t, "the first one runs", func() bool { return strings.Contains(holds.Said(), "it runs") })
+			clustertest.Until(t, "the first one runs", func() bool { return strings.Contains(holds.OutputSoFar(), "it runs") })
 			before := queued()
 			caught, free := proxy.Catch(run.create)
 			waits := command(proxy.Addr, "true")
@@ -244,7 +244,7 @@ func TestKilledWaiter(t *testing.T) {
 			next := command(servers, "true")
 			waits.Signal(syscall.SIGKILL)
 			holds.Signal(syscall.SIGTERM)
-			next.Ends(0)
+			next.ExpectExit(0)
 			// The next one may be faster than the guard: it takes a free permit without a look at the waiters.
 			clustertest.Until(t, "the guard has closed the session", func() bool { return proxy.Peek()[wire.OpCloseSession] > 0 })
 		})

@@ -27,7 +27,7 @@ Curator's Revocable lock through its listener. To take the lock away, use 'lock 
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				asked, err := recipes.Ask(ctx, conn, path)
 				if err == nil && len(asked) == 0 {
-					err = &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errFree}
+					err = &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
 				}
 				if err != nil {
 					return err

@@ -17,7 +17,7 @@ import (
 )
 
 // errNoHolder means that no client holds the lock.
-var errFree = errtext.New(ops.ErrNoNode, "no client holds it")
+var errNoHolder = errtext.New(ops.ErrNoNode, "no client holds it")
 
 func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{
@@ -47,10 +47,10 @@ usually two seconds, and only then ends its job. So two jobs may overlap; 'lock 
 					return args[1] != q.Who && args[1] != q.Node && args[1] != ops.Base(q.Node)
 				})
 				if len(victims) == 0 {
-					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errFree}
+					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: errNoHolder}
 				}
 				if a.CanPrompt() && !a.Yes {
-					if err := a.Confirm(ctx, "This takes "+path+" away from "+names(victims)+"."); err != nil {
+					if err := a.Confirm(ctx, "This takes "+path+" away from "+clientNames(victims)+"."); err != nil {
 						return err
 					}
 				}
@@ -67,7 +67,7 @@ usually two seconds, and only then ends its job. So two jobs may overlap; 'lock 
 }
 
 // clientNames returns a comma-separated list of the clients' names.
-func names(queue []recipes.Queued) string {
+func clientNames(queue []recipes.Queued) string {
 	var all []string
 	for _, q := range queue {
 		all = append(all, cmp.Or(q.Who, q.Node))

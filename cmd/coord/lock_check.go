@@ -35,7 +35,7 @@ Exit codes:
 		Annotations: spec.Reads(spec.Exits(exit.Lost)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if a.Shell.Getenv(hold.EnvHold) == "" && len(a.EnclosingLocks()) > 0 {
-				return checkOuterLocks(a, cmd)
+				return checkInheritedLocks(a, cmd)
 			}
 			files, err := scriptLocks(a, cmd)
 			if err != nil {
@@ -56,7 +56,7 @@ func lockLost(cmd *cobra.Command, path string, err error) error {
 }
 
 // checkInheritedLocks checks that the lock znodes of the zooctl that runs this script still exist.
-func checkOuterLocks(a *cli.App, cmd *cobra.Command) error {
+func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 	paths := strings.Split(a.Shell.Getenv(recipes.EnvLockPath), "\n")
 	innermost := strings.Split(a.Shell.Getenv(recipes.EnvLockNode), "\n")
 	ctx, cancel := a.WithTimeout(cmd.Context())

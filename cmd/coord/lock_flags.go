@@ -42,10 +42,10 @@ func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 }
 
 // holdFunc acquires a resource and does work while holding it, like [holding.Request.Run].
-type holder func(context.Context, holding.Client, runner.Command) (holding.Result, error)
+type holdFunc func(context.Context, holding.Client, runner.Command) (holding.Result, error)
 
 // run validates the flags, completes the request, calls hold, and returns the command's error.
-func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holder) error {
+func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holdFunc) error {
 	wait := spec.WaitOf(cmd)
 	if f.Try && wait.Given {
 		return cli.UsageErrorf(cmd, "--try and --wait exclude each other")
@@ -62,7 +62,7 @@ func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, ho
 	if !a.Shell.InShell { // later commands in zooctl's shell may need more processors
 		subprocess.UseOneProcessor()
 	}
-	job, err := childUnder(a, cmd, argv, paths...)
+	job, err := commandUnderLocks(a, cmd, argv, paths...)
 	if err != nil {
 		return f.result(a, cmd, paths[0], holding.Result{}, err)
 	}
@@ -132,13 +132,13 @@ func (*exitCode) Type() string { return "status" }
 
 // commandUnderLocks returns the command to run under the locks at paths. It fails if this process already
 // runs under one of them, because that would deadlock.
-func childUnder(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) (runner.Command, error) {
+func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) (runner.Command, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return runner.Command{}, err
 	}
-	above := a.Shell.Getenv(envLocks)
-	held := strings.Split(above, "\n")
+	inherited := a.Shell.Getenv(envLocks)
+	held := strings.Split(inherited, "\n")
 	for _, path := range paths {
 		this := t.String() + " " + path
 		waits := slices.Contains(held, this)
@@ -152,10 +152,10 @@ func childUnder(a *cli.App, cmd *cobra.Command, argv []string, paths ...string) 
 				Reason: "this process runs under that lock already, and would wait for itself", Hint: "release it first, or take another lock",
 			}}
 		}
-		above += "\n" + this
+		inherited += "\n" + this
 	}
 	run := a.ChildCommand(t, argv)
-	run.Env = append(run.Env, envLocks+"="+strings.TrimPrefix(above, "\n"))
+	run.Env = append(run.Env, envLocks+"="+strings.TrimPrefix(inherited, "\n"))
 	return run, nil
 }
 

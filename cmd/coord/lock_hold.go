@@ -70,7 +70,7 @@ Exit codes:
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
-				if err := checkHoldFolder(); err != nil {
+				if err := checkLockFileDir(); err != nil {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
 				}
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
@@ -95,7 +95,7 @@ Exit codes:
 
 // checkLockFileDir checks that a lock file can be created, so that a script does not wait for the lock only
 // to fail afterwards.
-func checkHoldFolder() error {
+func checkLockFileDir() error {
 	f, err := userdir.CreateTemp("zooctl-hold-")
 	if err != nil {
 		return errtext.New(failure.ErrNotWritten, "cannot create the lock file in %s: %s", os.TempDir(), failure.ReasonOf(err))

@@ -79,14 +79,14 @@ Exit codes:
 // Only "PATH -n 5" is rejected, because scripts may rely on the other spellings.
 func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
 	var try token.Token // set if the previous word contained --try or -n
-	behindPath := false
+	afterPath := false
 	for _, t := range token.LineOf(cmd).Tokens {
 		if t.Kind == token.Dash || len(paths) == 1 {
 			break
 		}
 		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
 			reason := fmt.Sprintf("%s takes no number: '-w %[2]s' waits that long, and ./%[2]s is the lock of that name", try.Name, t.Value)
-			if try.Word == "-n" && behindPath && token.IsNumber(t.Value) {
+			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
 				return cli.UsageErrorf(cmd, "%s", reason)
 			}
 			a.Warn(cli.Label(cli.CommandName(cmd), a.Path(t.Value)) + "treated as another lock path, because " + reason)
@@ -96,7 +96,7 @@ func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
 		} else if t.Word != try.Word || t.HasValue {
 			try = token.Token{}
 		}
-		behindPath = behindPath || t.Kind == token.Argument
+		afterPath = afterPath || t.Kind == token.Argument
 	}
 	return nil
 }

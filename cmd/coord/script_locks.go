@@ -52,7 +52,7 @@ func afterRelease(getenv func(string) string, files, released []string) variable
 	if last, err := hold.Read(files[len(files)-1]); err == nil {
 		env[recipes.EnvLockPath], env[recipes.EnvLockNode], env[recipes.EnvFence] = last.Path, last.Node, fenceText(last.Fence)
 	}
-	env[lockenv.Variable] = keptFences(getenv, files)
+	env[lockenv.Variable] = remainingLockEnv(getenv, files)
 	locks := strings.Split(getenv(envLocks), "\n")
 	for _, path := range released {
 		for i, line := range slices.Backward(locks) {
@@ -74,7 +74,7 @@ func outerVariables(getenv func(string) string) variables {
 
 // remainingLockEnv returns the value of lockenv.Variable, reduced to the script's inherited locks and the
 // locks in files.
-func keptFences(getenv func(string) string, files []string) string {
+func remainingLockEnv(getenv func(string) string, files []string) string {
 	var kept []string
 	for _, l := range lockenv.Parse(outerVariables(getenv)[lockenv.Variable]) {
 		kept = append(kept, l.Node)
@@ -84,7 +84,7 @@ func keptFences(getenv func(string) string, files []string) string {
 			kept = append(kept, lock.Node)
 		}
 	}
-	return lockenv.Only(getenv(lockenv.Variable), kept)
+	return lockenv.Filter(getenv(lockenv.Variable), kept)
 }
 
 // shellLine returns the changes as a line for the shell.

@@ -39,6 +39,6 @@ If the ID has none, zooctl says so and exits with 0. So a machine can run this a
 			})
 		},
 	}
-	p.flag(cmd)
+	p.addFlags(cmd)
 	return cmd
 }

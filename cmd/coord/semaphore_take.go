@@ -24,7 +24,7 @@ type namedPermit struct {
 	Changed bool   `json:"changed"`
 }
 
-func (p *namedPermit) flag(cmd *cobra.Command) {
+func (p *namedPermit) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&p.ID, "id", "", "`ID`: the owner of the permit, such as the host name")
 }
 
@@ -78,7 +78,7 @@ Exit codes:
 			return a.Print(render.Silent{Value: p})
 		},
 	}
-	p.flag(cmd)
+	p.addFlags(cmd)
 	w.Flag(cmd)
 	spec.TryVar(cmd, &try, "every permit is taken")
 	cmd.Flags().IntVar(&request.Permits, "permits", 0, "`N`: the number of permits; by default it stays as it is, or is 1 for an unused semaphore")

@@ -21,20 +21,20 @@ const showDelay = 500 * time.Millisecond
 // Bar is a progress bar. It is safe for concurrent use.
 type Bar struct {
 	out   io.Writer // nil if the output is not a terminal
-	what  atomic.Pointer[string]
+	label atomic.Pointer[string]
 	total int
 	began time.Time
 
-	mu    sync.Mutex
-	all   *mpb.Progress // nil until the bar appears
-	shown *mpb.Bar
+	mu        sync.Mutex
+	container *mpb.Progress // nil until the bar appears
+	bar       *mpb.Bar
 }
 
 // Start returns a bar labelled what for total steps; 0 means the total is unknown. The bar appears only if w
 // is a terminal. The caller must call Stop.
 func Start(w io.Writer, what string, total int) *Bar {
 	b := &Bar{total: total, began: time.Now()}
-	b.what.Store(&what)
+	b.label.Store(&what)
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.out = f
 	}
@@ -49,25 +49,25 @@ func (b *Bar) Show(what string, done int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if what != "" {
-		b.what.Store(&what)
+		b.label.Store(&what)
 	}
-	if b.out == nil || (b.all == nil && time.Since(b.began) < showDelay) {
+	if b.out == nil || (b.container == nil && time.Since(b.began) < showDelay) {
 		return
 	}
-	if b.all == nil {
+	if b.container == nil {
 		b.show()
 	}
-	b.shown.SetCurrent(int64(done))
+	b.bar.SetCurrent(int64(done))
 }
 
 func (b *Bar) show() {
-	b.all = mpb.New(mpb.WithOutput(b.out), mpb.WithWidth(40))
-	name := decor.Any(func(decor.Statistics) string { return *b.what.Load() + " " })
+	b.container = mpb.New(mpb.WithOutput(b.out), mpb.WithWidth(40))
+	name := decor.Any(func(decor.Statistics) string { return *b.label.Load() + " " })
 	if b.total == 0 {
-		b.shown = b.all.New(0, mpb.NopStyle(), mpb.PrependDecorators(name, decor.CurrentNoUnit("%d")))
+		b.bar = b.container.New(0, mpb.NopStyle(), mpb.PrependDecorators(name, decor.CurrentNoUnit("%d")))
 		return
 	}
-	b.shown = b.all.New(int64(b.total), mpb.BarStyle().Lbound("[").Filler("=").Tip(">").Padding(" ").Rbound("]"), mpb.BarRemoveOnComplete(),
+	b.bar = b.container.New(int64(b.total), mpb.BarStyle().Lbound("[").Filler("=").Tip(">").Padding(" ").Rbound("]"), mpb.BarRemoveOnComplete(),
 		mpb.PrependDecorators(name, decor.CountersNoUnit("%d of %d")),
 		mpb.AppendDecorators(decor.AverageETA(decor.ET_STYLE_GO)))
 }
@@ -76,10 +76,10 @@ func (b *Bar) show() {
 func (b *Bar) Stop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.all != nil {
-		b.shown.Abort(true)
-		b.all.Wait()
-		b.all = nil
+	if b.container != nil {
+		b.bar.Abort(true)
+		b.container.Wait()
+		b.container = nil
 	}
 	b.out = nil
 }

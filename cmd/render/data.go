@@ -35,9 +35,9 @@ func (d Data) all() iter.Seq[Datum] {
 }
 
 func (d Data) values() (shape, iter.Seq2[any, error]) {
-	form := list
+	form := shapeList
 	if !d.Many && (len(d.Items) == 1 || d.Stream != nil) {
-		form = one
+		form = shapeSingle
 	}
 	return form, func(yield func(any, error) bool) {
 		for item := range d.all() {

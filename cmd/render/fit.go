@@ -46,27 +46,27 @@ func (f *tableFit) measure(head []string, rows [][]cell) {
 			f.natural[i] = max(f.natural[i], Width(c.text))
 		}
 	}
-	for first && !f.wrapAll && len(f.kept) > 2 && !f.limit(minColumn) {
+	for first && !f.wrapAll && len(f.kept) > 2 && !f.capWidths(minColumn) {
 		i := f.leastUseful(rows)
 		f.stacked = f.stacked || slices.ContainsFunc(rows, func(row []cell) bool { return isSentence(row[f.kept[i]].text) })
 		f.kept = slices.Delete(f.kept, i, i+1)
 	}
-	most := f.windowWidth
-	for !f.limit(most) && most > 2 {
-		most--
+	maxWidth := f.windowWidth
+	for !f.capWidths(maxWidth) && maxWidth > 2 {
+		maxWidth--
 	}
 }
 
 func isSentence(text string) bool { return len(text) > minColumn && strings.Count(text, " ") > 2 }
 
 // capWidths caps every column at the given width and reports whether the table then fits.
-func (f *tableFit) limit(most int) bool {
+func (f *tableFit) capWidths(maxWidth int) bool {
 	f.widths = nil
 	total := -f.gap
 	for _, i := range f.kept {
 		width := f.natural[i]
 		if f.windowWidth > 0 {
-			width = min(width, most)
+			width = min(width, maxWidth)
 		}
 		f.widths = append(f.widths, width)
 		total += f.gap + width
@@ -128,7 +128,7 @@ func (f *tableFit) omissionNote(head []string) string {
 }
 
 // ellipsize truncates s to width columns, ending it with "…" if it was too long.
-func cutEnd(s string, width int) string { return runewidth.Truncate(s, max(1, width), "…") }
+func ellipsize(s string, width int) string { return runewidth.Truncate(s, max(1, width), "…") }
 
 // Wrap breaks a line into lines of at most width columns, at blanks where it can.
 func Wrap(line string, width int) []string {

@@ -13,12 +13,12 @@ import (
 // incrementally and read line by line. A stream is JSON Lines. A single value is indented on a terminal.
 func (p Printer) json(w *bufio.Writer, v View) error {
 	form, values := v.values()
-	if form != list {
+	if form != shapeList {
 		for value, err := range values {
 			if err == nil {
-				err = p.jsonValue(w, value, form == one && p.Terminal)
+				err = p.jsonValue(w, value, form == shapeSingle && p.Terminal)
 			}
-			if err == nil && form == stream {
+			if err == nil && form == shapeStream {
 				err = w.Flush()
 			}
 			if err != nil {
@@ -76,7 +76,7 @@ func compact(v any, terminal bool) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(jsonWriter{&b, terminal})
 	enc.SetEscapeHTML(false)
-	err := enc.Encode(withLists(v))
+	err := enc.Encode(withEmptySlices(v))
 	return withHexIDs(bytes.TrimSuffix(b.Bytes(), []byte("\n"))), err
 }
 

@@ -38,7 +38,7 @@ func (p *page) columns(head []string, rows iter.Seq2[[]any, error]) error {
 
 // layout lays out a table with tablewriter, in batches of rows. It turns off the library's formatting of
 // headings ("data_version" becomes "DATA VERSION") and its wrapping of long cells.
-func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
+func (p *page) layout(head []string, rows iter.Seq2[[]any, error], batchSize int, fit *tableFit, title func(string) string, style ...tablewriter.Option) error {
 	table := tablewriter.NewTable(p, append(style,
 		tablewriter.WithHeaderAutoFormat(tw.Off),
 		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
@@ -55,7 +55,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 			return p.writeAsRecords(head, batch)
 		}
 		if first {
-			p.begin(table, fit, head, title, batch)
+			p.setHeader(table, fit, head, title, batch)
 		}
 		for _, row := range batch {
 			if err := table.Append(p.fitted(fit, row)); err != nil {
@@ -75,7 +75,7 @@ func (p *page) layout(head []string, rows iter.Seq2[[]any, error], together int,
 			line[i] = p.cell(v)
 		}
 		batch = append(batch, line)
-		if len(batch) == together {
+		if len(batch) == batchSize {
 			if err := errors.Join(draw(), p.Flush()); err != nil {
 				return err
 			}
@@ -109,12 +109,12 @@ func (p *page) writeAsRecords(head []string, rows [][]cell) error {
 
 // setHeader sets the table's heading and alignment. Columns that are numeric in the first row are
 // right-aligned.
-func (p *page) begin(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
+func (p *page) setHeader(table *tablewriter.Table, fit *tableFit, head []string, title func(string) string, rows [][]cell) {
 	var titles []string
 	align := make([]tw.Align, len(fit.kept))
 	for at, i := range fit.kept {
 		if head != nil {
-			titles = append(titles, p.paint(palette.Bold, cutEnd(title(head[i]), fit.widths[at])))
+			titles = append(titles, p.paint(palette.Bold, ellipsize(title(head[i]), fit.widths[at])))
 		}
 		align[at] = tw.AlignLeft
 		if len(rows) > 0 && rows[0][i].number {

@@ -9,7 +9,7 @@ import (
 // withEmptySlices returns v with every nil slice replaced by an empty one, so that JSON shows [] instead of
 // null. It copies rather than modifies the original. A field tagged `null:"unknown"` stays null, because
 // there nil means unknown rather than empty.
-func withLists(v any) any {
+func withEmptySlices(v any) any {
 	if v == nil || !mayHaveNull(reflect.TypeOf(v)) {
 		return v
 	}

@@ -37,9 +37,9 @@ type View interface {
 type shape int
 
 const (
-	one    shape = iota // a single value
-	list                // a list of values, which may be empty
-	stream              // events: one per line, each flushed at once
+	shapeSingle shape = iota // a single value
+	shapeList                // a list of values, which may be empty
+	shapeStream              // events: one per line, each flushed at once
 )
 
 // Printer writes views to one destination in one format.
@@ -102,7 +102,7 @@ func (p Printer) page(w *bufio.Writer, wide bool) *page {
 
 // single implements View.values for a view with a single value.
 func single(v any) (shape, iter.Seq2[any, error]) {
-	return one, func(yield func(any, error) bool) { yield(v, nil) }
+	return shapeSingle, func(yield func(any, error) bool) { yield(v, nil) }
 }
 
 // Rows makes the rows of a Table or the events of a Stream from a slice.

@@ -22,7 +22,7 @@ type Table[T any] struct {
 	Columns []Column[T]
 }
 
-func (t Table[T]) values() (shape, iter.Seq2[any, error]) { return list, anys(t.Rows) }
+func (t Table[T]) values() (shape, iter.Seq2[any, error]) { return shapeList, anys(t.Rows) }
 
 func (t Table[T]) rows() ([]string, iter.Seq2[[]any, error]) {
 	return names(t.Columns), cells(t.Rows, t.Columns)
@@ -49,12 +49,12 @@ type Stream[T any] struct {
 	Below   func(T) []string // optional lines to indent below a row: "-" marks removals, "+" additions
 }
 
-func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return stream, anys(s.Events) }
+func (s Stream[T]) values() (shape, iter.Seq2[any, error]) { return shapeStream, anys(s.Events) }
 
 // IsStream reports whether v shows events as they happen.
 func IsStream(v View) bool {
 	form, _ := v.values()
-	return form == stream
+	return form == shapeStream
 }
 
 // rows returns no table: the width of the next event is unknown.

@@ -28,7 +28,7 @@ func (t Tree[T]) text(p *page) error {
 	if err := p.WriteByte('\n'); err != nil {
 		return err
 	}
-	return t.below(p, t.Root, "")
+	return t.drawChildren(p, t.Root, "")
 }
 
 func (t Tree[T]) label(p *page, node T) palette.Text {
@@ -38,8 +38,8 @@ func (t Tree[T]) label(p *page, node T) palette.Text {
 	return palette.Text{Plain: t.Label(node), Spans: t.Spans(node)}.Map(p.clean)
 }
 
-// below draws the descendants of node. The length of a ZooKeeper path bounds the recursion.
-func (t Tree[T]) below(p *page, node T, indent string) error {
+// drawChildren draws the descendants of node. The length of a ZooKeeper path bounds the recursion.
+func (t Tree[T]) drawChildren(p *page, node T, indent string) error {
 	children := t.Children(node)
 	for i, c := range children {
 		branch, deeper := "├── ", "│   "
@@ -51,7 +51,7 @@ func (t Tree[T]) below(p *page, node T, indent string) error {
 		if err := p.WriteByte('\n'); err != nil {
 			return err
 		}
-		if err := t.below(p, c, indent+deeper); err != nil {
+		if err := t.drawChildren(p, c, indent+deeper); err != nil {
 			return err
 		}
 	}

@@ -62,7 +62,7 @@ func Preview(data []byte, width int) string {
 	v := interpret(data)
 	if v.hex || (v.text == "" && len(v.notes) > 0) {
 		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview has no dump
-		return cutEnd("("+note+")", width)
+		return ellipsize("("+note+")", width)
 	}
 	var line strings.Builder
 	for word := range strings.FieldsSeq(v.text) {
@@ -71,7 +71,7 @@ func Preview(data []byte, width int) string {
 			break
 		}
 	}
-	return strings.Clone(cutEnd(strings.TrimSpace(line.String()), width))
+	return strings.Clone(ellipsize(strings.TrimSpace(line.String()), width))
 }
 
 // hexLimitNote begins the part of a note that says how much of binary data is shown.

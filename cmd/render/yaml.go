@@ -27,7 +27,7 @@ func (p Printer) yaml(w *bufio.Writer, v View) error {
 		if err != nil {
 			return err
 		}
-		if form == list {
+		if form == shapeList {
 			node = &yaml.Node{Kind: yaml.SequenceNode, Tag: "!!seq", Content: []*yaml.Node{node}}
 		}
 		text, err := yamltext.Marshal(node)
@@ -37,20 +37,20 @@ func (p Printer) yaml(w *bufio.Writer, v View) error {
 		if p.Terminal {
 			text = escapeQuoted(text)
 		}
-		if form == stream {
+		if form == shapeStream {
 			w.WriteString("---\n")
 		}
 		if _, err := w.Write(text); err != nil {
 			return err
 		}
-		if form == stream {
+		if form == shapeStream {
 			if err := w.Flush(); err != nil {
 				return err
 			}
 		}
 		n++
 	}
-	if form == list && n == 0 {
+	if form == shapeList && n == 0 {
 		w.WriteString("[]\n")
 	}
 	return nil
@@ -74,7 +74,7 @@ func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	}
 	switch t := token.(type) {
 	case json.Delim:
-		return yamlMany(dec, t)
+		return yamlCollection(dec, t)
 	case string:
 		return yamltext.String(t, style(t)), nil
 	case json.Number:
@@ -105,7 +105,7 @@ func yamlNumber(text string) *yaml.Node {
 
 // ambiguousScalar matches strings that resemble a boolean, number or timestamp. Not all of them need quotes,
 // but they stay quoted for scripts that compare output.
-var nearlyTyped = sync.OnceValue(func() *regexp.Regexp {
+var ambiguousScalar = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^((?i:y|n|yes|no|on|off)|=|<<` +
 		`|[-+]?(0[xbo][[:xdigit:]_]+|(\d[\d_]*(:[0-5]?\d)*(\.[\d_]*)?|\.[\d_]+)([eE][-+]?\d+)?)` +
 		`|\d{4}-\d\d?-\d\d?([Tt \t].*)?)$`)
@@ -116,7 +116,7 @@ func style(s string) yaml.Style {
 	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
 		return yaml.DoubleQuotedStyle
 	}
-	if nearlyTyped().MatchString(s) {
+	if ambiguousScalar().MatchString(s) {
 		return yaml.DoubleQuotedStyle
 	}
 	return 0
@@ -124,7 +124,7 @@ func style(s string) yaml.Style {
 
 // yamlCollection reads the rest of the array or object that starts with open. Object keys are read like any
 // other string value.
-func yamlMany(dec *json.Decoder, open json.Delim) (*yaml.Node, error) {
+func yamlCollection(dec *json.Decoder, open json.Delim) (*yaml.Node, error) {
 	node := &yaml.Node{Kind: yaml.SequenceNode, Tag: "!!seq"}
 	if open == '{' {
 		node = &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map"}

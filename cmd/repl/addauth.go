@@ -30,5 +30,5 @@ ensemble and no program that the shell runs.`,
 		},
 	}
 	cmd.Flags().SetInterspersed(false) // an error about an unknown flag would repeat a secret that begins with -
-	return inForeground(a, cmd)
+	return foregroundOnly(a, cmd)
 }

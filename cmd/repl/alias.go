@@ -94,7 +94,7 @@ func splitDefinition(args []string) ([]string, error) {
 
 // expandAlias expands an alias at the start of words. Aliases may refer to other aliases, but each is
 // expanded at most once.
-func expand(a *cli.App, words []string) []string {
+func expandAlias(a *cli.App, words []string) []string {
 	for seen := map[string]bool{}; len(words) > 0 && a.Shell.Aliases[words[0]] != nil && !seen[words[0]]; {
 		seen[words[0]] = true
 		words = slices.Concat(a.Shell.Aliases[words[0]], words[1:])
@@ -103,4 +103,6 @@ func expand(a *cli.App, words []string) []string {
 }
 
 // run runs the words of a line, whose first may be an alias.
-func run(ctx context.Context, a *cli.App, words []string) int { return a.Run(ctx, expand(a, words)) }
+func run(ctx context.Context, a *cli.App, words []string) int {
+	return a.Run(ctx, expandAlias(a, words))
+}

@@ -8,7 +8,7 @@ import (
 )
 
 func newClose(a *cli.App) *cobra.Command {
-	return inForeground(a, &cobra.Command{
+	return foregroundOnly(a, &cobra.Command{
 		Use:   "close",
 		Short: "End the session, and keep the shell",
 		Long: `End the session, with its ephemeral znodes, its watches and the identities of 'addauth'.

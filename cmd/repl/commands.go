@@ -31,11 +31,11 @@ func ShellCommands(a *cli.App) []*cobra.Command {
 
 // foregroundOnly makes cmd fail when run as a background job, since a job does not share the shell's session
 // and state.
-func inForeground(a *cli.App, cmd *cobra.Command) *cobra.Command {
+func foregroundOnly(a *cli.App, cmd *cobra.Command) *cobra.Command {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if a.Shell.Watches == nil {
-			return &cli.Failure{Op: cli.CommandName(cmd), Err: watches.ErrNotHere}
+			return &cli.Failure{Op: cli.CommandName(cmd), Err: watches.ErrInBackground}
 		}
 		return run(cmd, args)
 	}

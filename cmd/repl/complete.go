@@ -47,12 +47,12 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 		words = words[1:]
 	}
 	if len(words) > 1 {
-		words = expand(a, words)
+		words = expandAlias(a, words)
 	}
 	list, file := a.Suggest(ctx, words)
 	last := len(words) - 1
 	if words[last] == "-" {
-		list = joinLetters(list)
+		list = mergeShorthands(list)
 	}
 	if last == 0 {
 		list = append(list, suggestAliases(a, words[0])...)
@@ -83,7 +83,7 @@ func complete(ctx context.Context, a *cli.App, words []string) []shell.Suggestio
 
 // mergeShorthands gives each flag a single menu row. A shorthand, which follows its long form in list, is
 // moved into the long form's description.
-func joinLetters(list []shell.Suggestion) (joined []shell.Suggestion) {
+func mergeShorthands(list []shell.Suggestion) (joined []shell.Suggestion) {
 	for _, s := range list {
 		long := len(joined) - 1
 		if long >= 0 && len(s.Text) == len("-x") && s.Description == joined[long].Description {
@@ -142,7 +142,7 @@ func suggestZkCli(text string) []shell.Suggestion {
 // completePath suggests the znodes in dir whose names begin with stem, or fuzzy matches if there are none.
 // typed is the text before the stem. It returns false for a line with its own settings, such as another
 // ensemble.
-func (z *znodeLists) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
+func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, stem string) bool {
 	c, ok := cmd.Context().Value(completionKey{}).(*completion)
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) { ok = ok && !f.Changed })
 	if !ok || a.Line.Ensemble.Count() > 0 {

@@ -12,7 +12,7 @@ import (
 )
 
 func newConnect(a *cli.App) *cobra.Command {
-	return inForeground(a, &cobra.Command{
+	return foregroundOnly(a, &cobra.Command{
 		Use:   "connect [HOST:PORT|NAME]",
 		Short: "End the session and open a new one, as in zkCli.sh",
 		Long: `End the session as 'close' does, and open a new one.

@@ -18,7 +18,7 @@ import (
 )
 
 // cleanupTimeout limits the time spent removing a demo's ensemble.
-const cleanupTime = 20 * time.Second
+const cleanupTimeout = 20 * time.Second
 
 func newDemo(a *cli.App) *cobra.Command {
 	wanted := localcluster.Spec{Name: "demo"}
@@ -54,17 +54,17 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 			if err != nil {
 				return err
 			}
-			cluster, status, reach, err := startDemo(cmd.Context(), wanted, typed)
+			cluster, status, connectFlag, err := startDemo(cmd.Context(), wanted, typed)
 			source.Close()
 			if err != nil {
 				return a.ClusterError(cmd.Context(), cmd, "", err)
 			}
 			a.Shell.Demo = cluster
 			a.UseEnsemble(cli.Ensemble{Servers: strings.Join(status.Servers, ",")})
-			code := runDemo(cmd.Context(), a, status, reach, typed && !empty && !locationflags.HasSeed(cmd))
+			code := runDemo(cmd.Context(), a, status, connectFlag, typed && !empty && !locationflags.HasSeed(cmd))
 			a.Shell.Close()
 			a.Shell.Demo = nil
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTime)
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), cleanupTimeout)
 			defer cancel()
 			if err := cluster.Down(ctx, false); err != nil {
 				return a.ClusterError(ctx, cmd, "", err)
@@ -84,7 +84,7 @@ until one fails. At the end, even after a signal, no process or file is left.`,
 // startDemo starts the demo ensemble and returns, in connectFlag, the flag that other terminals use to reach
 // it. If listed is set, it registers a named cluster in the user's state directory. Otherwise, or if that
 // fails, it starts a temporary one.
-func startDemo(ctx context.Context, wanted localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, reach string, err error) {
+func startDemo(ctx context.Context, wanted localcluster.Spec, listed bool) (c *localcluster.Cluster, s localcluster.Status, connectFlag string, err error) {
 	if listed {
 		wanted.Name = unusedName(wanted.Name)
 		c, s, err = localcluster.Attached(ctx, wanted)
@@ -110,7 +110,7 @@ func unusedName(stem string) string {
 }
 
 // runDemo prints the greeting and runs the shell. withShop adds the sample application under /shop.
-func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach string, withShop bool) int {
+func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, connectFlag string, withShop bool) int {
 	if err := os.Mkdir(filepath.Join(s.Dir, cli.DemoRecords), 0o700); err != nil {
 		return a.Report(ctx, err)
 	}
@@ -124,7 +124,7 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 		suggestions = seed.ShopSuggestions
 	}
 	if !a.CanPrompt() {
-		return pipedLines(ctx, a)
+		return runPiped(ctx, a)
 	}
 	servers := fmt.Sprintf("%d servers are", len(s.Servers))
 	if len(s.Servers) == 1 {
@@ -132,8 +132,8 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, reach strin
 	}
 	// Not advice: a greeting.
 	fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
-		servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), reach, suggestions)
+		servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), connectFlag, suggestions)
 	// Not advice: a part of the greeting.
 	fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
-	return lines(ctx, a, "")
+	return runShell(ctx, a, "")
 }

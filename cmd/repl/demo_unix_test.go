@@ -47,7 +47,7 @@ func TestDemoOnTerminal(t *testing.T) {
 	w.Send("n\r")
 	w.Expect("demo /app> ")
 	w.Send("exit\r")
-	w.EndsClean(0)
+	w.ExpectCleanExit(0)
 }
 
 func TestDemoHasAShopAndKeepsNoRecords(t *testing.T) {
@@ -65,7 +65,7 @@ func TestDemoHasAShopAndKeepsNoRecords(t *testing.T) {
 	w.Expect(`"item": "tea"`)
 	w.Expect("demo /> ")
 	w.Send("exit\r")
-	w.EndsClean(0)
+	w.ExpectCleanExit(0)
 	if left, _ := filepath.Glob(w.Home + "/.local/state/zooctl/*/*"); left != nil {
 		t.Errorf("left behind: %v", left)
 	}
@@ -94,7 +94,7 @@ func TestDemoLeavesNothingBehind(t *testing.T) {
 			if end.status == 137 { // a killed process cannot restore the terminal
 				w.Note()
 			}
-			w.EndsClean(end.status)
+			w.ExpectCleanExit(end.status)
 		})
 	}
 }
@@ -110,8 +110,8 @@ func TestDemoInterrupted(t *testing.T) {
 	})
 	if len(w.Processes()) > 0 { // it was ready by then, and the key cleared a line
 		w.Send("\x04")
-		w.EndsClean(0)
+		w.ExpectCleanExit(0)
 		return
 	}
-	w.EndsClean(130)
+	w.ExpectCleanExit(130)
 }

@@ -46,7 +46,7 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 func subcommand(parent *cobra.Command, word string) *cobra.Command {
 	path := []string{word}
 	if !parent.HasParent() {
-		path = slices.DeleteFunc(zkcompat.Ours(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // as in "rm -r"
+		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // as in "rm -r"
 	}
 	for _, name := range path {
 		subs := parent.Commands()

@@ -20,7 +20,7 @@ type ephemeral struct {
 }
 
 func newGetEphemerals(a *cli.App) *cobra.Command {
-	return inForeground(a, &cobra.Command{
+	return foregroundOnly(a, &cobra.Command{
 		Use:   "getEphemerals [PATH]",
 		Short: "List the ephemeral znodes of the session",
 		Long: `List the ephemeral znodes of this session, or those whose path begins like PATH.

@@ -19,10 +19,10 @@ import (
 func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string) int {
 	s.History = history
 	a.Shell.Typed = s.Typed
-	lists := newZnodeLists(s)
+	lists := newChildCache(s)
 	defer lists.close()
 	a.Shell.CompletePath = lists.completePath
-	reporter := newSessionReporter(s.Beside(), palette.Wanted(a.Shell.Getenv), lists.renew)
+	reporter := newSessionReporter(s.Beside(), palette.Enabled(a.Shell.Getenv), lists.renew)
 	defer reporter.close()
 	a.Shell.Shells = append(a.Shell.Shells, s)
 	a.Shell.Opened = reporter.opened
@@ -33,10 +33,10 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	}
 	root := a.Command(nil).Root() // build the tree once; it is too slow to build on every key press
 	s.FindCommand = func(words []string) ([]int, bool) { return findCommand(root, a.Shell.Aliases, words) }
-	s.IsMissingPath = func(words []string, word string) bool { return cli.IsMissingPath(ctx, a, expand(a, words), word) }
+	s.IsMissingPath = func(words []string, word string) bool { return cli.IsMissingPath(ctx, a, expandAlias(a, words), word) }
 	system := s.System
 	s.System = func(ctx context.Context, line string, in io.Reader) int {
-		defer endRow(a)
+		defer startFreshRow(a)
 		return system(ctx, line, in)
 	}
 	run := s.Run
@@ -47,7 +47,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 		}
 		return status
 	}
-	startUp(ctx, a)
+	runShellrc(ctx, a)
 	if a.Shell.Exited {
 		return a.Shell.ExitStatus
 	}
@@ -56,14 +56,14 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 
 // startFreshRow moves the cursor to the next row unless it is already in the first column. It prints a full
 // row of spaces, which wraps only if the cursor was further right, and then a carriage return.
-func endRow(a *cli.App) {
+func startFreshRow(a *cli.App) {
 	if columns, _ := a.Window(); columns > 0 && a.Shell.Getenv("TERM") != "dumb" {
 		fmt.Fprintf(a.Out, "%*s\r\x1b[K", columns, "")
 	}
 }
 
 // runShellrc sources the user's shellrc file, if it exists. The shell starts even if that fails.
-func startUp(ctx context.Context, a *cli.App) {
+func runShellrc(ctx context.Context, a *cli.App) {
 	dir := a.Dirs().Config
 	if dir == "" {
 		return

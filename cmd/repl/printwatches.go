@@ -9,7 +9,7 @@ import (
 )
 
 func newPrintWatches(a *cli.App) *cobra.Command {
-	return inForeground(a, &cobra.Command{
+	return foregroundOnly(a, &cobra.Command{
 		Use:   "printwatches [on|off]",
 		Short: "Show or hide what watches report",
 		Long: `Show or hide the changes that watches report in the background, or say which holds.

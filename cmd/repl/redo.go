@@ -13,7 +13,7 @@ import (
 )
 
 func newRedo(a *cli.App) *cobra.Command {
-	return inForeground(a, &cobra.Command{
+	return foregroundOnly(a, &cobra.Command{
 		Use:   "redo N",
 		Short: "Run an earlier line again",
 		Long: `Run line N of 'history' again.
@@ -35,33 +35,33 @@ zkCli.sh.`,
 }
 
 // maxRedoBytes limits the total size of the lines kept for redo, since a script can be arbitrarily long.
-const maxKept = 4 << 20
+const maxRedoBytes = 4 << 20
 
 // redoHistory holds the lines that this shell has run.
-type earlierLines struct {
+type redoHistory struct {
 	outer   *shell.Shell
 	lines   []string
 	size    int
 	running []int // line numbers being redone, to detect recursion
 }
 
-func (e *earlierLines) add(line string) {
-	if strings.TrimSpace(line) == "" || e.size > maxKept {
+func (e *redoHistory) add(line string) {
+	if strings.TrimSpace(line) == "" || e.size > maxRedoBytes {
 		return
 	}
-	if e.size += len(line); e.size <= maxKept {
+	if e.size += len(line); e.size <= maxRedoBytes {
 		e.lines = append(e.lines, line)
 	}
 }
 
-func (e *earlierLines) redo(cmd *cobra.Command, a *cli.App, n int) error {
+func (e *redoHistory) redo(cmd *cobra.Command, a *cli.App, n int) error {
 	lines, first := e.lines, 0
 	if a.Shell.Typed != nil {
 		lines, first = a.Shell.Typed(), 1
 	}
 	switch {
-	case n >= len(lines) && first == 0 && e.size > maxKept:
-		return cli.UsageErrorf(cmd, "only the first %d MiB of lines are kept", maxKept>>20)
+	case n >= len(lines) && first == 0 && e.size > maxRedoBytes:
+		return cli.UsageErrorf(cmd, "only the first %d MiB of lines are kept", maxRedoBytes>>20)
 	case n < first || n-first >= len(lines):
 		return cli.UsageErrorf(cmd, "there is no line %d", n)
 	case slices.Contains(e.running, n):

@@ -44,5 +44,5 @@ A watch that runs a command stays; 'kill' ends it.`,
 	f.BoolVarP(&only[watches.Recursive], "recursive", "r", false, "the lasting ones of its subtree")
 	f.BoolVarP(&all, "all", "a", false, "all kinds, as without a flag")
 	spec.Ignored(f, "local", "l") // removal is always local
-	return inForeground(a, cmd)
+	return foregroundOnly(a, cmd)
 }

@@ -60,7 +60,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 				}
 				return cli.Exit(status)
 			}
-			return cli.Exit(lines(cmd.Context(), a, historyFile(a)))
+			return cli.Exit(runShell(cmd.Context(), a, historyFile(a)))
 		},
 	}
 	cmd.Flags().StringVarP(&text, "command", "c", "", "run `LINE` and exit with its status")
@@ -68,7 +68,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 }
 
 // runShell runs the shell, interactively on a terminal or as a script from stdin, and returns its exit code.
-func lines(ctx context.Context, a *cli.App, history string) int {
+func runShell(ctx context.Context, a *cli.App, history string) int {
 	s := outerShell(a)
 	if a.CanPrompt() && a.Terminal {
 		return interactive(ctx, a, s, history)
@@ -81,14 +81,14 @@ func lines(ctx context.Context, a *cli.App, history string) int {
 // outerShell creates the top-level shell and initializes the shell state in a.
 func outerShell(a *cli.App) *shell.Shell {
 	s := lineShell(a)
-	earlier := &earlierLines{outer: s}
+	earlier := &redoHistory{outer: s}
 	s.OnLine = earlier.add
-	beside := a.Nested(a.Streams())
+	async := a.Nested(a.Streams())
 	if a.Terminal {
-		beside.Err = s.Beside()
+		async.Err = s.Beside()
 	}
 	a.Shell.InShell, a.Shell.Redo = true, earlier.redo
-	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.Terminal, Notice: beside.Notice}
+	a.Shell.Watches = &watches.Set{Out: s.Beside(), Terminal: a.Terminal, Notice: async.Notice}
 	return s
 }
 
@@ -107,7 +107,7 @@ func awaitLastWatch(ctx context.Context, a *cli.App, status int) int {
 func lineShell(a *cli.App) *shell.Shell {
 	line := a.Nested(a.Streams())
 	var s *shell.Shell
-	beside := func() io.Writer {
+	async := func() io.Writer {
 		if !slices.Contains(a.Shell.Shells, s) {
 			a.Shell.Shells = append(a.Shell.Shells, s)
 		}
@@ -129,7 +129,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		}
 		ensureNewline(line)
 		if out == nil {
-			if status, started := cli.StartIfLasting(ctx, line, beside, expand(line, words)); started {
+			if status, started := cli.StartIfLasting(ctx, line, async, expandAlias(line, words)); started {
 				return status
 			}
 			return run(ctx, line.Nested(this), words)
@@ -144,7 +144,7 @@ func lineShell(a *cli.App) *shell.Shell {
 		Warn:       func() bool { return a.PromptState().Protected },
 		Run:        func(ctx context.Context, words []string) int { return redirect(ctx, words, nil, nil) },
 		Redirect:   redirect,
-		ReadsInput: func(words []string) bool { return readsInput(line.Command(expand(line, words))) },
+		ReadsInput: func(words []string) bool { return readsInput(line.Command(expandAlias(line, words))) },
 		System: func(ctx context.Context, text string, in io.Reader) int {
 			if in == nil {
 				nextCommand()
@@ -153,7 +153,7 @@ func lineShell(a *cli.App) *shell.Shell {
 					in = line.In
 				}
 			}
-			return system(ctx, line.Nested(line.Streams()), text, in)
+			return runSystem(ctx, line.Nested(line.Streams()), text, in)
 		},
 		Complete:     func(ctx context.Context, words []string) []shell.Suggestion { return complete(ctx, line, words) },
 		CompleteFile: func(_ context.Context, word string) []shell.Suggestion { return suggestFiles(line, word) },
@@ -171,7 +171,7 @@ func lineShell(a *cli.App) *shell.Shell {
 	}
 	s.Start = func(ctx context.Context, words []string) int {
 		nextCommand()
-		return line.StartJob(ctx, beside(), expand(line, words))
+		return line.StartJob(ctx, async(), expandAlias(line, words))
 	}
 	return s
 }
@@ -184,7 +184,7 @@ func readsInput(cmd *cobra.Command) bool {
 
 // runSystem runs text with the system shell, passing the current ensemble in the environment. The command
 // owns the terminal while it runs, and its processes are cleaned up when it exits.
-func system(ctx context.Context, a *cli.App, text string, in io.Reader) int {
+func runSystem(ctx context.Context, a *cli.App, text string, in io.Reader) int {
 	var env []string
 	if t, err := a.Target(ctx); err == nil { // the command may not need an ensemble
 		env = a.ShellEnvironment(t)

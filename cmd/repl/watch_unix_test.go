@@ -53,5 +53,5 @@ func TestWatchBehind(t *testing.T) {
 	w.Expect("ended with 143")
 	w.Expect("demo /> ")
 	w.Send("exit\r")
-	w.EndsClean(0)
+	w.ExpectCleanExit(0)
 }

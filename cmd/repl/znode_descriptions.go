@@ -15,7 +15,7 @@ const (
 	// maxDescribed is how many of the suggestions are described.
 	maxDescribed = 50
 	// descriptionTTL is the age after which the next key press refetches a description.
-	descriptionAge = 2 * time.Second
+	descriptionTTL = 2 * time.Second
 	// descriptionWait is the maximum wait for the description of a unique match.
 	descriptionWait = 300 * time.Millisecond
 	// maxDescriptions limits the cached descriptions.
@@ -26,8 +26,8 @@ const (
 // watched, because a watch per znode would cost too much.
 type descriptions struct {
 	known    map[string]description // by path
-	asking   bool
-	answered chan struct{} // closed when the latest fetch completes
+	fetching bool
+	fetched  chan struct{} // closed when the latest fetch completes
 }
 
 type description struct {
@@ -41,23 +41,23 @@ func (d description) isLeaf() bool { return d.text != "" && !d.parent }
 
 // describe returns the cached descriptions of the named children of dir. Missing or stale ones are fetched in
 // the background, and the menu is redrawn when they arrive.
-func (z *znodeLists) describe(dir string, names []string) []description {
+func (z *childCache) describe(dir string, names []string) []description {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	var old []string
 	all := make([]description, 0, len(names))
 	for _, name := range names {
 		path := strings.TrimSuffix(dir, "/") + "/" + name
-		d := z.about.known[path]
+		d := z.descriptions.known[path]
 		all = append(all, d)
-		if time.Since(d.at) > descriptionAge {
+		if time.Since(d.at) > descriptionTTL {
 			old = append(old, path)
 		}
 	}
-	if s := z.session; len(old) > 0 && !z.about.asking && s != nil {
-		z.about.asking = true
+	if s := z.session; len(old) > 0 && !z.descriptions.fetching && s != nil {
+		z.descriptions.fetching = true
 		answered := make(chan struct{})
-		z.about.answered = answered
+		z.descriptions.fetched = answered
 		z.wg.Go(func() { // exits on the reply, after listTimeout, or when the session is closed
 			defer close(answered)
 			z.fetchDescriptions(s, old)
@@ -68,7 +68,7 @@ func (z *znodeLists) describe(dir string, names []string) []description {
 
 // awaitDescription waits briefly for the description of a unique match, which determines whether Tab appends
 // a space or a slash.
-func (z *znodeLists) awaitDescription(ctx context.Context, dir, name string) {
+func (z *childCache) awaitDescription(ctx context.Context, dir, name string) {
 	ctx, cancel := context.WithTimeout(ctx, descriptionWait)
 	defer cancel()
 	for range 2 { // the fetch in flight may be for other znodes
@@ -76,7 +76,7 @@ func (z *znodeLists) awaitDescription(ctx context.Context, dir, name string) {
 			return
 		}
 		z.mu.Lock()
-		answered := z.about.answered
+		answered := z.descriptions.fetched
 		z.mu.Unlock()
 		shell.Later(ctx)
 		select {
@@ -87,7 +87,7 @@ func (z *znodeLists) awaitDescription(ctx context.Context, dir, name string) {
 }
 
 // fetchDescriptions reads descriptions and redraws the suggestions.
-func (z *znodeLists) fetchDescriptions(s *listSession, paths []string) {
+func (z *childCache) fetchDescriptions(s *listSession, paths []string) {
 	var found []ops.Found
 	<-s.open // does not block: the session has returned a list
 	if s.err == nil {
@@ -101,18 +101,18 @@ func (z *znodeLists) fetchDescriptions(s *listSession, paths []string) {
 }
 
 // cacheDescriptions stores the fetched descriptions and reports whether it stored any.
-func (z *znodeLists) cacheDescriptions(s *listSession, paths []string, found []ops.Found) bool {
+func (z *childCache) cacheDescriptions(s *listSession, paths []string, found []ops.Found) bool {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	if z.session != s {
 		return false
 	}
-	if z.about.known == nil || len(z.about.known) > maxDescriptions {
-		z.about.known = make(map[string]description)
+	if z.descriptions.known == nil || len(z.descriptions.known) > maxDescriptions {
+		z.descriptions.known = make(map[string]description)
 	}
-	z.about.asking = false
+	z.descriptions.fetching = false
 	for i, f := range found {
-		z.about.known[paths[i]] = newDescription(f)
+		z.descriptions.known[paths[i]] = newDescription(f)
 	}
 	return len(found) > 0
 }

@@ -101,7 +101,7 @@ func (w *Window) Do(f func(ctx context.Context) func()) {
 	w.tasks.Go(func() { // f must return once the context is done
 		w.callRecovering(func() {
 			if then := f(w.ctx); then != nil {
-				w.program.Send(result(then))
+				w.program.Send(callbackMsg(then))
 			}
 		})
 	})
@@ -112,7 +112,7 @@ func (w *Window) Do(f func(ctx context.Context) func()) {
 func (w *Window) Update(f func()) bool {
 	var once sync.Once
 	done := make(chan struct{})
-	w.program.Send(result(func() {
+	w.program.Send(callbackMsg(func() {
 		once.Do(func() {
 			defer close(done)
 			f()
@@ -131,7 +131,7 @@ func (w *Window) Update(f func()) bool {
 // Lend suspends the page and gives the terminal to f. Afterwards it redraws the page and calls then.
 func (w *Window) Lend(f func(ctx context.Context), then func()) {
 	run := terminalTask(func() { w.callRecovering(func() { f(w.ctx) }) })
-	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return result(then) }))
+	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return callbackMsg(then) }))
 }
 
 // Copy puts text on the clipboard, if the terminal permits that.
@@ -159,7 +159,7 @@ func (w *Window) callRecovering(f func()) {
 }
 
 // callbackMsg is a function to run on the event loop.
-type result func()
+type callbackMsg func()
 
 // terminalTask is a function that runs with exclusive use of the terminal.
 type terminalTask func()
@@ -191,7 +191,7 @@ func (m model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			m.page.Key(msg.String())
 		case tea.PasteMsg:
 			m.page.Paste(msg.Content)
-		case result:
+		case callbackMsg:
 			if msg != nil {
 				msg()
 			}

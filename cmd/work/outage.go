@@ -45,7 +45,7 @@ func writeThroughOutages(ctx context.Context, sessions *target.Sessions, f func(
 
 // describeUnconfirmed rewrites an "outcome unknown" error to identify the affected stdin items. done is the
 // number of confirmed items, and pending the number in doubt.
-func nameUnconfirmed(err error, done, pending int) error {
+func describeUnconfirmed(err error, done, pending int) error {
 	if !errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err
 	}

@@ -49,7 +49,7 @@ keys again.`,
 		},
 	}
 	cmd.Flags().StringVar(&opts.Name, "name", "", "`NAME`: the name of this process; host and PID by default; --id is the same")
-	spec.AlsoName(cmd.Flags(), "name", "id")
+	spec.AliasFlag(cmd.Flags(), "name", "id")
 	a.RunFlags(cmd)
 	return cmd
 }

@@ -34,7 +34,7 @@ type submission struct {
 
 	submitter pool.Submitter
 	value     cli.Value
-	many      items
+	many      stdinFlags
 	json      bool
 	revive    bool
 	ifMissing bool
@@ -128,7 +128,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		return nil, cli.UsageErrorf(cmd, "--lines, -0, --json, --again and --file exclude each other")
 	case s.revive:
 		return yieldNames(pool.Revive(ctx, conn, path, args)), nil
-	case len(args) > 1 || ((s.many.many() || s.json) && len(args) > 0 && args[0] != "-"):
+	case len(args) > 1 || ((s.many.enabled() || s.json) && len(args) > 0 && args[0] != "-"):
 		return nil, cli.UsageErrorf(cmd, "too many arguments: want one task, or tasks from stdin")
 	case s.json:
 		list, err := s.fromJSON(a.Input())
@@ -136,9 +136,9 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 			return nil, err
 		}
 		return yieldNames(add(list)), nil
-	case s.many.many() && s.ID != "":
+	case s.many.enabled() && s.ID != "":
 		return nil, cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
-	case s.many.many():
+	case s.many.enabled():
 		return s.stream(ctx, a, conn, path), nil
 	}
 	data, given, err := s.value.Read(a, cmd, path, args)
@@ -206,7 +206,7 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 				}
 			}
 			sum += len(ids)
-			return nameUnconfirmed(err, sum, len(list)-len(ids))
+			return describeUnconfirmed(err, sum, len(list)-len(ids))
 		})
 		if err != nil {
 			yield(submitted{}, err)

@@ -66,7 +66,7 @@ Exit codes:
 	spec.WaitFlag(cmd)
 	f.BoolVar(&w.text, "text", false, "print only the tasks' output, in the order of submission")
 	f.BoolVar(&w.follow, "follow", false, "print each result as soon as its task has ended; -f is the same")
-	spec.AlsoLetter(f, "follow", "f")
+	spec.AliasShorthand(f, "follow", "f")
 	f.BoolVar(&w.Halt, "halt", false, "stop at the first dead task and remove no result; the other tasks continue")
 	f.BoolVar(&w.forget, "forget", false, "remove the results afterwards, so that the next wait shows only new ones")
 	return cmd
@@ -122,7 +122,7 @@ func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.S
 	if err != nil {
 		return nil, err
 	}
-	defer w.warnOfCut(a, list...)
+	defer w.warnOfTruncation(a, list...)
 	return list, a.Print(resultsView(list, w.text))
 }
 
@@ -140,7 +140,7 @@ func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Se
 			if stopped = !yield(outcome{r, render.Bytes(r.Output)}, nil); stopped {
 				return errNotPrinted
 			}
-			w.warnOfCut(a, r)
+			w.warnOfTruncation(a, r)
 			return nil
 		}
 		var err error
@@ -164,7 +164,7 @@ func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Se
 }
 
 // warnOfTruncation warns if the beginning of a printed task output was truncated.
-func (w *poolWait) warnOfCut(a *cli.App, printed ...pool.Result) {
+func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	cut := slices.DeleteFunc(slices.Clone(printed), func(r pool.Result) bool { return r.Cut == 0 })
 	if len(cut) == 0 || (!w.text && a.Output != "json" && a.Output != "yaml") {
 		return

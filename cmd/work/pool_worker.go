@@ -40,7 +40,7 @@ kills its workers ends up dead.`,
 		}
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
 		warnOfTimeout(a, cmd)
-		warnOfKeys(a, argv, replace, streams)
+		warnOfFFmpegStdin(a, argv, replace, streams)
 		if err := cmp.Or(checkReplace(cmd, replace, argv), checkStreams(cmd, streams)); err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ kills its workers ends up dead.`,
 	f.Var((*cli.Duration)(&opts.Limit), "limit", "`TIME`: end a command after this long, as a failure")
 	f.StringSliceVar(&opts.Tags, "tags", nil, "also accept tasks that need these `TAGS`")
 	f.StringVar(&opts.Name, "name", "", "`NAME`: the worker's name; host and PID by default; --id is the same")
-	spec.AlsoName(f, "name", "id")
+	spec.AliasFlag(f, "name", "id")
 	f.BoolVar(&mayLead, "may-lead", true, "stand for election as the dispatcher")
 	return cmd
 }

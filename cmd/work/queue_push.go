@@ -26,7 +26,7 @@ func newQueuePush(a *cli.App) *cobra.Command {
 		flags queueFlags
 		opts  queue.PushOptions
 		v     cli.Value
-		many  items
+		many  stdinFlags
 	)
 	cmd := &cobra.Command{
 		Use:     "push PATH [VALUE|-] [--lines|-0]",
@@ -52,13 +52,13 @@ for thousands of small items.`,
 			if many.lines && many.null {
 				return cli.UsageErrorf(cmd, "--lines and -0 exclude each other")
 			}
-			if many.many() && opts.ID != "" {
+			if many.enabled() && opts.ID != "" {
 				return cli.UsageErrorf(cmd, "--id is for one item, --lines and -0 are for many")
 			}
 			if cmd.Flags().Changed("id") && opts.ID == "" {
 				a.Notice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
-			if many.many() {
+			if many.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
 					return cli.UsageErrorf(cmd, "--lines and -0 take the items from stdin")
 				}
@@ -92,7 +92,7 @@ for thousands of small items.`,
 }
 
 // pushMany pushes the items read from stdin.
-func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, many items) error {
+func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.PushOptions, many stdinFlags) error {
 	opts.Lines = many.lines
 	return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, first *ops.Conn) error {
 		q, err := queue.Open(first, flags.at(path))
@@ -115,7 +115,7 @@ func pushMany(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opt
 				sum, batch = sum+n, batch[n:]
 				return err
 			})
-			return nameUnconfirmed(err, sum, len(batch))
+			return describeUnconfirmed(err, sum, len(batch))
 		})
 		if err != nil && sum > 0 && !errors.Is(err, queue.ErrOptions) {
 			a.Notice(fmt.Sprintf("the first %d items were pushed", sum))

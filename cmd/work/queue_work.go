@@ -45,7 +45,7 @@ Exit codes:
 		}
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
 		warnOfTimeout(a, cmd)
-		warnOfKeys(a, argv, opts.Placeholder, opts.Streams)
+		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
 		if err := cmp.Or(checkReplace(cmd, opts.Placeholder, argv), checkStreams(cmd, opts.Streams)); err != nil {
 			return err
 		}

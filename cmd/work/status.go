@@ -57,7 +57,7 @@ Exit codes:
 			}
 			var report *status.Report
 			if err == nil {
-				report, err = lookAtJobs(cmd, a, root, flags)
+				report, err = collectStatus(cmd, a, root, flags)
 			}
 			switch {
 			case a.Output == monitoring.FormatNagios && err != nil:
@@ -72,7 +72,7 @@ Exit codes:
 	}
 	cmd.Flags().BoolVarP(&flags.follow, "follow", "f", false, "keep the table up to date; in a pipe, print each line that changes")
 	cmd.Flags().Var(&flags.interval, "interval", "`TIME`: the shortest pause between two updates of -f")
-	spec.AlsoName(cmd.Flags(), "interval", "every")
+	spec.AliasFlag(cmd.Flags(), "interval", "every")
 	cmd.Flags().Var(&flags.older, "older", "report what has been stuck or overdue for more than `TIME`")
 	spec.RateFlag(cmd)
 	return cmd
@@ -92,9 +92,9 @@ func (f statusFlags) validate(cmd *cobra.Command, format string) error {
 	return nil
 }
 
-func lookAtJobs(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
+func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) (report *status.Report, err error) {
 	err = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-		report, err = status.Look(ctx, conn, root, time.Duration(flags.older))
+		report, err = status.Collect(ctx, conn, root, time.Duration(flags.older))
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {

@@ -22,7 +22,7 @@ import (
 
 // pauseFactor is the minimum ratio of the pause after a tree walk to the walk's duration. Following a large
 // tree then keeps a server busy at most a fifth of the time.
-const restFactor = 4
+const pauseFactor = 4
 
 // followStatus implements 'status -f'. It runs until it is interrupted.
 func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) error {
@@ -52,13 +52,13 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	return func(yield func(*status.Report, error) bool) {
 		for first := true; ; first = false {
 			began := time.Now()
-			report, err := lookAtJobs(cmd, a, root, flags)
+			report, err := collectStatus(cmd, a, root, flags)
 			pause := time.Duration(flags.interval)
 			switch {
 			case ctx.Err() != nil:
 				err = context.Cause(ctx)
 			case err == nil:
-				pause = max(pause, restFactor*time.Since(began))
+				pause = max(pause, pauseFactor*time.Since(began))
 			case errors.Is(err, ops.ErrNoNode): // servers delete the path of an idle lock
 				if first {
 					a.Notice(root + " does not exist; waiting for it")
@@ -78,40 +78,40 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	}
 }
 
-// jobChange is an event of status -f.
-type jobChange struct {
+// recipeChange is an event of status -f.
+type recipeChange struct {
 	Time time.Time `json:"time"`
-	status.Job
+	status.Recipe
 }
 
 // changeStream returns a view that prints every recipe once, and again whenever it changes.
 func changeStream(a *cli.App, reports iter.Seq2[*status.Report, error]) render.View {
-	columns := []render.Column[jobChange]{{Name: "time", Cell: func(c jobChange) any { return c.Time }}}
-	for _, column := range (jobFormatter{}).columns() {
-		columns = append(columns, render.Column[jobChange]{Name: column.Name, Cell: func(c jobChange) any { return column.Cell(c.Job) }})
+	columns := []render.Column[recipeChange]{{Name: "time", Cell: func(c recipeChange) any { return c.Time }}}
+	for _, column := range (recipeFormatter{}).columns() {
+		columns = append(columns, render.Column[recipeChange]{Name: column.Name, Cell: func(c recipeChange) any { return column.Cell(c.Recipe) }})
 	}
-	events := func(yield func(jobChange, error) bool) {
+	events := func(yield func(recipeChange, error) bool) {
 		var changes status.Changes
 		var named map[string]bool
 		for r, err := range reports {
 			if err != nil {
-				yield(jobChange{}, err)
+				yield(recipeChange{}, err)
 				return
 			}
-			named = nameUnread(a, r.Unread, named)
+			named = reportNewlyUnreadable(a, r.Unread, named)
 			for _, j := range changes.Next(r) {
-				if !yield(jobChange{r.Time.UTC(), j}, nil) {
+				if !yield(recipeChange{r.Time.UTC(), j}, nil) {
 					return
 				}
 			}
 		}
 	}
-	return render.Stream[jobChange]{Events: events, Columns: columns}
+	return render.Stream[recipeChange]{Events: events, Columns: columns}
 }
 
 // reportNewlyUnreadable prints the errors whose paths are not in before, and returns all the unreadable
 // paths.
-func nameUnread(a *cli.App, unread ops.Failures, before map[string]bool) map[string]bool {
+func reportNewlyUnreadable(a *cli.App, unread ops.Failures, before map[string]bool) map[string]bool {
 	named := make(map[string]bool)
 	for _, e := range unread {
 		named[e.Path] = true
@@ -138,7 +138,7 @@ func redrawStatus(a *cli.App, root string, r *status.Report) error {
 		page.WriteString(line + "\n")
 	}
 	page.WriteString("\n")
-	printer := render.Printer{Out: &page, Format: a.Output, Terminal: true, Colour: palette.Wanted(a.Shell.Getenv), Width: columns}
+	printer := render.Printer{Out: &page, Format: a.Output, Terminal: true, Colour: palette.Enabled(a.Shell.Getenv), Width: columns}
 	if err := printer.Print(statusView(a, root, r)); err != nil {
 		return err
 	}

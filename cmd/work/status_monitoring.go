@@ -17,21 +17,21 @@ import (
 // gauge is a per-recipe metric for Prometheus and Nagios. An unknown value produces no sample.
 type gauge struct {
 	name, help string
-	value      func(j *status.Job) (float64, bool)
+	value      func(j *status.Recipe) (float64, bool)
 }
 
 // gauges returns all gauges. Ages are relative to now.
 func gauges(now time.Time) []gauge {
-	type job = *status.Job
-	count := func(f status.Figure[int]) (float64, bool) {
+	type job = *status.Recipe
+	count := func(f status.Metric[int]) (float64, bool) {
 		n, known := f.Get()
 		return float64(n), known
 	}
-	clients := func(f status.Figure[[]status.Client]) (float64, bool) {
+	clients := func(f status.Metric[[]status.Client]) (float64, bool) {
 		all, known := f.Get()
 		return float64(len(all)), known
 	}
-	age := func(f status.Figure[time.Time]) (float64, bool) {
+	age := func(f status.Metric[time.Time]) (float64, bool) {
 		t, known := f.Get()
 		return max(now.Sub(t), 0).Round(time.Millisecond).Seconds(), known
 	}
@@ -92,7 +92,7 @@ func statusMetrics(root string, r *status.Report) string {
 // Nagios cuts the output of a plugin after a few kilobytes.
 const (
 	pluginExamples = 5  // maximum number of problems, and of unreadable znodes, to list
-	pluginJobs     = 10 // with more recipes, the performance data contains only totals
+	pluginRecipes  = 10 // with more recipes, the performance data contains only totals
 )
 
 // statusAsPlugin prints a report in the Nagios plugin format, and returns the plugin's exit code as an error.
@@ -115,11 +115,11 @@ func statusAsPlugin(a *cli.App, root string, r *status.Report) error {
 		summary = fmt.Sprintf("recipes at %s: %d", root, len(r.Jobs))
 	}
 	text := strings.Join(slices.Concat([]string{summary}, firstFew(troubles), firstFew(unread)), "; ")
-	figures := fmt.Sprintf("recipes=%d stuck=%d unread=%d", len(r.Jobs), len(troubles), len(unread))
-	if len(r.Jobs) <= pluginJobs {
-		figures += performanceData(r)
+	perfData := fmt.Sprintf("recipes=%d stuck=%d unread=%d", len(r.Jobs), len(troubles), len(unread))
+	if len(r.Jobs) <= pluginRecipes {
+		perfData += performanceData(r)
 	}
-	return monitoring.Nagios(a.Out, pluginCode(r), text, figures)
+	return monitoring.Nagios(a.Out, pluginCode(r), text, perfData)
 }
 
 func stateVerb(s status.State) string {

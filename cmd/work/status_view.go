@@ -15,11 +15,11 @@ import (
 
 // statusJSON is the JSON and YAML output of 'status'.
 type statusJSON struct {
-	Verdict status.Verdict `json:"verdict"`
-	Time    time.Time      `json:"time"`
-	Path    string         `json:"path"`
-	Recipes []status.Job   `json:"recipes"`
-	Unread  []unreadJSON   `json:"unread"`
+	Verdict status.Verdict  `json:"verdict"`
+	Time    time.Time       `json:"time"`
+	Path    string          `json:"path"`
+	Recipes []status.Recipe `json:"recipes"`
+	Unread  []unreadJSON    `json:"unread"`
 }
 
 type unreadJSON struct {
@@ -28,35 +28,35 @@ type unreadJSON struct {
 }
 
 func statusView(a *cli.App, root string, r *status.Report) render.View {
-	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]status.Job{}, r.Jobs...), Unread: []unreadJSON{}}
+	value := statusJSON{Verdict: r.Verdict(), Time: r.Time.UTC(), Path: root, Recipes: append([]status.Recipe{}, r.Jobs...), Unread: []unreadJSON{}}
 	for _, e := range r.Unread {
 		value.Unread = append(value.Unread, unreadJSON{e.Path, e.Err.Error()})
 	}
-	words := jobFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table"}
-	return render.Listed[status.Job]{Value: value, Table: render.Table[status.Job]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
+	words := recipeFormatter{now: r.Time, terminal: a.Terminal || a.Output == "table"}
+	return render.Listed[status.Recipe]{Value: value, Table: render.Table[status.Recipe]{Rows: render.Rows(r.Jobs), Columns: words.columns()}}
 }
 
 // recipeFormatter formats recipes for the status table.
-type jobFormatter struct {
+type recipeFormatter struct {
 	now      time.Time
 	terminal bool // show ages instead of times, and shorten names
 }
 
 // columns returns the table's columns. There are few, because the kinds of recipe share few metrics and the
 // table must fit in 80 characters.
-func (w jobFormatter) columns() []render.Column[status.Job] {
-	return []render.Column[status.Job]{
-		{Name: "path", Cell: func(j status.Job) any { return j.Path }},
-		{Name: "kind", Cell: func(j status.Job) any { return string(j.Kind) }},
-		{Name: "state", Cell: func(j status.Job) any {
+func (w recipeFormatter) columns() []render.Column[status.Recipe] {
+	return []render.Column[status.Recipe]{
+		{Name: "path", Cell: func(j status.Recipe) any { return j.Path }},
+		{Name: "kind", Cell: func(j status.Recipe) any { return string(j.Kind) }},
+		{Name: "state", Cell: func(j status.Recipe) any {
 			return render.State{Word: string(j.State), Bad: j.Trouble != "" || j.State == status.Unknown}
 		}},
-		{Name: "details", Cell: func(j status.Job) any { return w.details(j) }},
+		{Name: "details", Cell: func(j status.Recipe) any { return w.details(j) }},
 	}
 }
 
 // details lists the metrics that apply to a recipe. It omits minor metrics that are zero.
-func (w jobFormatter) details(j status.Job) string {
+func (w recipeFormatter) details(j status.Recipe) string {
 	var parts []string
 	add := func(name, value, remark string) {
 		if value != "" {
@@ -65,12 +65,12 @@ func (w jobFormatter) details(j status.Job) string {
 	}
 	switch j.Kind {
 	case recipelayout.Pool, recipelayout.Queue: // add skips the metrics that do not apply to this kind
-		add("backlog", figure(j.Backlog), w.age(j.Oldest))
+		add("backlog", formatCount(j.Backlog), w.age(j.Oldest))
 		add("running", unlessZero(j.Running), w.age(j.Since))
 		add("delayed", unlessZero(j.Delayed), "")
 		add("done", unlessZero(j.Done), "")
 		add("dead", unlessZero(j.Dead), "")
-		add("workers", figure(j.Workers), "")
+		add("workers", formatCount(j.Workers), "")
 		add("failing", w.names(j.Failing), "")
 		if leader, known := j.Holders.Get(); !j.Holders.IsZero() && (!known || len(leader) > 0) {
 			add("leader", w.names(j.Holders), "")
@@ -79,23 +79,23 @@ func (w jobFormatter) details(j status.Job) string {
 		add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
 	case recipelayout.Semaphore:
-		add("permits", number(j.Holders), ofTotal(j.Permits))
+		add("permits", clientCount(j.Holders), ofTotal(j.Permits))
 		if holders, _ := j.Holders.Get(); len(holders) > 0 {
 			add(holderNoun(j), w.names(j.Holders), w.age(j.Since))
 		}
 		add("waiters", unlessZero(j.Waiters), w.age(j.Oldest))
 	case recipelayout.Barrier:
-		add("members", number(j.Members), ofTotal(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
+		add("members", clientCount(j.Members), ofTotal(j.Needed)+w.age(j.Since)+w.age(j.Oldest)+w.examples(j.Members))
 	case recipelayout.Latch:
-		add("hits", figure(j.Hits), ofTotal(j.Needed)+w.age(j.Since))
+		add("hits", formatCount(j.Hits), ofTotal(j.Needed)+w.age(j.Since))
 	case recipelayout.Group, recipelayout.Shards:
-		add("keys", figure(j.Keys), "")
-		add("members", number(j.Members), w.examples(j.Members))
+		add("keys", formatCount(j.Keys), "")
+		add("members", clientCount(j.Members), w.examples(j.Members))
 	case recipelayout.Once:
 		add("last success", w.success(j), "")
-		add("first try", w.moment(j.Tried), "")
+		add("first try", w.timestamp(j.Tried), "")
 		if f := j.Failure; f != nil {
-			add("last failure", w.moment(status.Seen(f.At))+" by "+w.name(f.Who), " ("+f.Reason+")")
+			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.name(f.Who), " ("+f.Reason+")")
 		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
@@ -105,7 +105,7 @@ func (w jobFormatter) details(j status.Job) string {
 	return cmp.Or(strings.Join(parts, ", "), "-")
 }
 
-func holderNoun(j status.Job) string {
+func holderNoun(j status.Recipe) string {
 	holders, _ := j.Holders.Get()
 	switch {
 	case j.Kind == recipelayout.Election:
@@ -117,7 +117,7 @@ func holderNoun(j status.Job) string {
 }
 
 // formatMetric formats f with text. It returns "" if the metric is not applicable, and "-" if it is unknown.
-func formatFigure[T any](f status.Figure[T], text func(T) string) string {
+func formatMetric[T any](f status.Metric[T], text func(T) string) string {
 	value, known := f.Get()
 	switch {
 	case f.IsZero():
@@ -128,24 +128,24 @@ func formatFigure[T any](f status.Figure[T], text func(T) string) string {
 	return text(value)
 }
 
-func figure(f status.Figure[int]) string { return formatFigure(f, strconv.Itoa) }
+func formatCount(f status.Metric[int]) string { return formatMetric(f, strconv.Itoa) }
 
-func unlessZero(f status.Figure[int]) string {
+func unlessZero(f status.Metric[int]) string {
 	if n, known := f.Get(); known && n == 0 {
 		return ""
 	}
-	return figure(f)
+	return formatCount(f)
 }
 
-func number(f status.Figure[[]status.Client]) string {
-	return formatFigure(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
+func clientCount(f status.Metric[[]status.Client]) string {
+	return formatMetric(f, func(all []status.Client) string { return strconv.Itoa(len(all)) })
 }
 
-func ofTotal(total status.Figure[int]) string {
+func ofTotal(total status.Metric[int]) string {
 	if total.IsZero() {
 		return ""
 	}
-	return " of " + figure(total)
+	return " of " + formatCount(total)
 }
 
 // Limits on the client names in a table row. JSON output contains all names.
@@ -154,8 +154,8 @@ const (
 	nameWidth  = 32
 )
 
-func (w jobFormatter) names(f status.Figure[[]status.Client]) string {
-	return formatFigure(f, func(all []status.Client) string {
+func (w recipeFormatter) names(f status.Metric[[]status.Client]) string {
+	return formatMetric(f, func(all []status.Client) string {
 		var names []string
 		for _, c := range all[:min(len(all), namesShown)] {
 			names = append(names, w.name(cmp.Or(c.Who, c.Session, "(unnamed)")))
@@ -167,14 +167,14 @@ func (w jobFormatter) names(f status.Figure[[]status.Client]) string {
 	})
 }
 
-func (w jobFormatter) name(who string) string {
+func (w recipeFormatter) name(who string) string {
 	if w.terminal && render.Width(who) > nameWidth {
 		return render.Truncate(who, nameWidth-1) + "…"
 	}
 	return who
 }
 
-func (w jobFormatter) examples(f status.Figure[[]status.Client]) string {
+func (w recipeFormatter) examples(f status.Metric[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
 	}
@@ -185,11 +185,11 @@ func (w jobFormatter) examples(f status.Figure[[]status.Client]) string {
 const exactTime = "2006-01-02T15:04:05.000Z"
 
 // age formats the age of the oldest client or item as a parenthesized suffix.
-func (w jobFormatter) age(f status.Figure[time.Time]) string {
+func (w recipeFormatter) age(f status.Metric[time.Time]) string {
 	if f.IsZero() {
 		return ""
 	}
-	return " (" + formatFigure(f, func(t time.Time) string {
+	return " (" + formatMetric(f, func(t time.Time) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t))
 		}
@@ -197,8 +197,8 @@ func (w jobFormatter) age(f status.Figure[time.Time]) string {
 	}) + ")"
 }
 
-func (w jobFormatter) moment(f status.Figure[time.Time]) string {
-	return formatFigure(f, func(t time.Time) string {
+func (w recipeFormatter) timestamp(f status.Metric[time.Time]) string {
+	return formatMetric(f, func(t time.Time) string {
 		if w.terminal {
 			return shortAge(w.now.Sub(t)) + " ago"
 		}
@@ -206,14 +206,14 @@ func (w jobFormatter) moment(f status.Figure[time.Time]) string {
 	})
 }
 
-func (w jobFormatter) success(j status.Job) string {
+func (w recipeFormatter) success(j status.Recipe) string {
 	switch {
 	case j.Success.IsZero() && !j.Tried.IsZero():
 		return "never"
 	case j.By == "":
-		return w.moment(j.Success)
+		return w.timestamp(j.Success)
 	}
-	return w.moment(j.Success) + " by " + w.name(j.By)
+	return w.timestamp(j.Success) + " by " + w.name(j.By)
 }
 
 // shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.

@@ -15,14 +15,14 @@ import (
 )
 
 // stdinFlags holds --lines and -0, which read newline- or NUL-terminated items from stdin.
-type items struct{ lines, null bool }
+type stdinFlags struct{ lines, null bool }
 
-func (i *items) flags(cmd *cobra.Command) {
+func (i *stdinFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&i.lines, "lines", false, "read an item from each line of stdin; skip empty lines")
 	cmd.Flags().BoolVarP(&i.null, "null", "0", false, "read items from stdin that each end with a NUL")
 }
 
-func (i *items) many() bool { return i.lines || i.null }
+func (i *stdinFlags) enabled() bool { return i.lines || i.null }
 
 // Limits on one batch of stdin items. The recipes split a batch into transactions.
 const (
@@ -33,10 +33,10 @@ const (
 // source returns the items of stdin one by one, and [io.EOF] after the last one.
 type source interface {
 	next() ([]byte, error)
-	waits() bool // reading the next item may block
+	mayBlock() bool // reading the next item may block
 }
 
-func (i *items) source(r io.Reader) source {
+func (i *stdinFlags) source(r io.Reader) source {
 	if i.null {
 		return &nullSource{bufio.NewReaderSize(r, 64<<10)}
 	}
@@ -47,15 +47,15 @@ func (i *items) source(r io.Reader) source {
 
 // batches calls f with the items of stdin, in order. It waits for more input only if there is nothing to pass
 // to f. At the end it warns of empty lines and invalid UTF-8.
-func (i *items) batches(a *cli.App, f func([][]byte) error) error {
+func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
 	from := i.source(a.Input())
 	if lines, ok := from.(*lineSource); ok {
 		defer func() {
 			if lines.empty > 0 {
 				a.Notice(fmt.Sprintf("skipped empty lines: %d", lines.empty))
 			}
-			if lines.other > 0 {
-				a.Notice(fmt.Sprintf("lines that are not UTF-8, taken byte for byte: %d", lines.other))
+			if lines.nonUTF8 > 0 {
+				a.Notice(fmt.Sprintf("lines that are not UTF-8, taken byte for byte: %d", lines.nonUTF8))
 			}
 		}()
 	}
@@ -83,7 +83,7 @@ func (i *items) batches(a *cli.App, f func([][]byte) error) error {
 			}
 		}
 		batch, size = append(batch, item), size+len(item)
-		if len(batch) == batchItems || from.waits() {
+		if len(batch) == batchItems || from.mayBlock() {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -93,9 +93,9 @@ func (i *items) batches(a *cli.App, f func([][]byte) error) error {
 
 // lineSource returns the lines that are not empty.
 type lineSource struct {
-	text  *plaintext.Reader
-	empty int // number of empty lines
-	other int // number of lines with invalid UTF-8, which file names may contain
+	text    *plaintext.Reader
+	empty   int // number of empty lines
+	nonUTF8 int // number of lines with invalid UTF-8, which file names may contain
 }
 
 func (s *lineSource) next() ([]byte, error) {
@@ -106,13 +106,13 @@ func (s *lineSource) next() ([]byte, error) {
 			continue
 		}
 		if err == nil && !utf8.Valid(line) {
-			s.other++
+			s.nonUTF8++
 		}
 		return line, err
 	}
 }
 
-func (s *lineSource) waits() bool { return s.text.Waits() }
+func (s *lineSource) mayBlock() bool { return s.text.Waits() }
 
 // nullSource returns the exact bytes between NULs.
 type nullSource struct{ in *bufio.Reader }
@@ -138,4 +138,4 @@ func (s *nullSource) next() ([]byte, error) {
 	}
 }
 
-func (s *nullSource) waits() bool { return s.in.Buffered() == 0 }
+func (s *nullSource) mayBlock() bool { return s.in.Buffered() == 0 }

@@ -29,7 +29,7 @@ func checkStreams(cmd *cobra.Command, s runner.Streams) error {
 
 // warnOfFFmpegStdin warns if ffmpeg would also receive its file name on stdin. ffmpeg treats a "q" there as
 // the quit key and exits with code 0.
-func warnOfKeys(a *cli.App, argv []string, placeholder string, s runner.Streams) {
+func warnOfFFmpegStdin(a *cli.App, argv []string, placeholder string, s runner.Streams) {
 	usesStdinOtherwise := func(arg string) bool { return arg == "-nostdin" || arg == "pipe:" || arg == "pipe:0" }
 	if placeholder != "" && !s.NoStdin && filepath.Base(argv[0]) == "ffmpeg" && !slices.ContainsFunc(argv, usesStdinOtherwise) {
 		a.Notice("ffmpeg reads the item on stdin as keys, and stops early at a q; add --no-stdin before --")

@@ -27,7 +27,7 @@ type client struct {
 	sessions *target.Sessions // opens sessions with the most recently specified server
 	conn     *ops.Conn        // nil while there is no session
 	session  context.Context
-	end      context.CancelFunc // cancels the session's watches and goroutines
+	cancel   context.CancelFunc // cancels the session's watches and goroutines
 	watches  map[string][]watch // by path
 
 	mu     sync.Mutex // guards out and events
@@ -37,14 +37,14 @@ type client struct {
 }
 
 // exitError is a failed command's exit code and message.
-type status struct {
+type exitError struct {
 	code int
 	text string
 }
 
-func (s status) Error() string { return s.text }
+func (s exitError) Error() string { return s.text }
 
-func failed(format string, args ...any) error { return status{1, fmt.Sprintf(format, args...)} }
+func failed(format string, args ...any) error { return exitError{1, fmt.Sprintf(format, args...)} }
 
 // run runs the program and returns its exit status, which is that of the last command.
 func run(ctx context.Context, a *cli.App, o options) int {
@@ -58,13 +58,13 @@ func run(ctx context.Context, a *cli.App, o options) int {
 		return c.report(err)
 	}
 	if len(o.command) == 0 {
-		return c.lines(ctx)
+		return c.runStdin(ctx)
 	}
 	return c.run(ctx, o.command)
 }
 
-// lines runs the lines on stdin.
-func (c *client) lines(ctx context.Context) int {
+// runStdin runs the lines on stdin.
+func (c *client) runStdin(ctx context.Context) int {
 	last := 0
 	in := bufio.NewReader(input.Reader(ctx, c.a.In))
 	for !c.exited {
@@ -78,7 +78,7 @@ func (c *client) lines(ctx context.Context) int {
 		}
 		if line = strings.TrimRight(line, "\r\n"); line != "" {
 			c.history = append(c.history, line)
-			last = c.run(ctx, words(line))
+			last = c.run(ctx, splitWords(line))
 		}
 		if err != nil {
 			return last
@@ -103,7 +103,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 	known, ok := commands()[line[0]]
 	if !ok {
 		c.usage()
-		return c.report(status{127, "Command not found: " + line[0]})
+		return c.report(exitError{127, "Command not found: " + line[0]})
 	}
 	if !known.offline && c.conn == nil {
 		c.printf("Not connected\n")
@@ -118,7 +118,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 		err = errors.New(line[0] + " " + known.Usage)
 	}
 	if err == nil {
-		err = known.runThroughGate(ctx, c, call)
+		err = known.runWithSafeguards(ctx, c, call)
 	}
 	if c.conn == nil && known.offline && !c.exited {
 		c.printf("Not connected\n")
@@ -135,7 +135,7 @@ func (c *client) report(err error) int {
 		return int(code)
 	}
 	c.printError(explain(err))
-	if s, ok := errors.AsType[status](err); ok {
+	if s, ok := errors.AsType[exitError](err); ok {
 		return s.code
 	}
 	return 1
@@ -151,8 +151,8 @@ func (c *client) connect(ctx context.Context, server string) (err error) {
 	if c.conn, err = c.sessions.Open(ctx); err != nil {
 		return err
 	}
-	c.session, c.end = context.WithCancel(ctx)
-	c.event("SyncConnected", "None", "null")
+	c.session, c.cancel = context.WithCancel(ctx)
+	c.printEvent("SyncConnected", "None", "null")
 	c.wg.Go(func() { c.follow(c.session, c.conn) })
 	return nil
 }
@@ -178,12 +178,12 @@ func (c *client) disconnect() {
 	if c.conn == nil {
 		return
 	}
-	c.end()
+	c.cancel()
 	_ = c.conn.Close() // if Close fails, the session expires
 	c.wg.Wait()
 	c.conn = nil
 	clear(c.watches)
-	c.event("Closed", "None", "null")
+	c.printEvent("Closed", "None", "null")
 }
 
 // close disconnects on exit. Unlike the close command, it prints no Closed event.
@@ -202,13 +202,13 @@ func (c *client) follow(ctx context.Context, conn *ops.Conn) {
 		changed := conn.Changed()
 		if now := conn.Connected(); now != connected {
 			connected = now
-			c.event(map[bool]string{true: "SyncConnected", false: "Disconnected"}[now], "None", "null")
+			c.printEvent(map[bool]string{true: "SyncConnected", false: "Disconnected"}[now], "None", "null")
 		}
 		select {
 		case <-changed:
 		case <-conn.Lost():
 			if ctx.Err() == nil {
-				c.event("Expired", "None", "null")
+				c.printEvent("Expired", "None", "null")
 			}
 			return
 		case <-ctx.Done():
@@ -217,8 +217,8 @@ func (c *client) follow(ctx context.Context, conn *ops.Conn) {
 	}
 }
 
-// event prints an event of a watch or of the session.
-func (c *client) event(state, kind, path string) {
+// printEvent prints an event of a watch or of the session.
+func (c *client) printEvent(state, kind, path string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.events {

@@ -34,7 +34,7 @@ func onPath(run action) action {
 }
 
 // runWithSafeguards runs the command, applying the read-only and protected-context safeguards if it writes.
-func (known command) runThroughGate(ctx context.Context, c *client, line call) error {
+func (known command) runWithSafeguards(ctx context.Context, c *client, line call) error {
 	if !known.writes {
 		return known.run(ctx, c, line)
 	}
@@ -117,7 +117,7 @@ func redo(ctx context.Context, c *client, line call) error {
 	if err != nil || n < 0 || n >= last {
 		return failed("there is no line %s", line.args[0])
 	}
-	earlier := words(c.history[n])
+	earlier := splitWords(c.history[n])
 	if len(earlier) > 0 && earlier[0] == "redo" {
 		return failed("line %d is a redo itself", n)
 	}

@@ -27,7 +27,7 @@ func config(ctx context.Context, c *client, line call) error {
 	if line.has('s') {
 		c.printStat(stat)
 	}
-	c.await(configPath, 'd', events)
+	c.printOnEvent(configPath, 'd', events)
 	return nil
 }
 

@@ -74,7 +74,7 @@ func parseOptions(args []string) (options, error) {
 
 // splitWords splits a line into words. Quotes are recognized only at the start of a word and cannot be
 // escaped.
-func words(line string) []string {
+func splitWords(line string) []string {
 	var all []string
 	for {
 		line = strings.TrimLeft(line, blanks)

@@ -27,7 +27,7 @@ func FuzzWords(f *testing.F) {
 		if strings.ContainsRune(line, '\v') {
 			return // Java takes it for a blank, Go's expressions do not
 		}
-		if got := words(line); !slices.Equal(got, want) {
+		if got := splitWords(line); !slices.Equal(got, want) {
 			t.Errorf("%q is split into %q, want %q", line, got, want)
 		}
 	})

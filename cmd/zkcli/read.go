@@ -30,7 +30,7 @@ func ls(ctx context.Context, c *client, line call) error {
 			if err != nil {
 				return err
 			}
-			c.await(path, 'd', events)
+			c.printOnEvent(path, 'd', events)
 			return c.watchBelow(ctx, top)
 		}
 		return err
@@ -48,19 +48,19 @@ func ls(ctx context.Context, c *client, line call) error {
 		return err
 	}
 	names = children.Visible(names)
-	slices.SortFunc(names, byUnit)
+	slices.SortFunc(names, compareUTF16)
 	c.printf("[%s]\n", c.escapeForTerminal(strings.Join(names, ", ")))
 	if line.has('s') {
 		c.printStat(stat)
 	}
-	c.await(path, 'c', events)
+	c.printOnEvent(path, 'c', events)
 	return nil
 }
 
 // printBelow prints a znode's children and then recurses into each.
 func (c *client) printBelow(e *ops.Entry) {
-	e.Children = slices.DeleteFunc(e.Children, func(child *ops.Entry) bool { return recipelayout.IsKeeper(child.Path) })
-	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return byUnit(x.Name, y.Name) })
+	e.Children = slices.DeleteFunc(e.Children, func(child *ops.Entry) bool { return recipelayout.IsPlaceholder(child.Path) })
+	slices.SortFunc(e.Children, func(x, y *ops.Entry) int { return compareUTF16(x.Name, y.Name) })
 	for _, child := range e.Children {
 		c.printf("%s\n", c.escapeForTerminal(child.Path))
 	}
@@ -75,15 +75,15 @@ func (c *client) watchBelow(ctx context.Context, e *ops.Entry) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
 	}
-	c.await(e.Path, 'c', events)
+	c.printOnEvent(e.Path, 'c', events)
 	for i := 0; i < len(e.Children) && err == nil; i++ {
 		err = c.watchBelow(ctx, e.Children[i])
 	}
 	return err
 }
 
-// byUnit orders strings by UTF-16 code units, as Java does.
-func byUnit(x, y string) int {
+// compareUTF16 orders strings by UTF-16 code units, as Java does.
+func compareUTF16(x, y string) int {
 	return slices.Compare(utf16.Encode([]rune(x)), utf16.Encode([]rune(y)))
 }
 
@@ -118,7 +118,7 @@ func get(ctx context.Context, c *client, line call) error {
 	if line.has('s') {
 		c.printStat(stat)
 	}
-	c.await(path, 'd', events)
+	c.printOnEvent(path, 'd', events)
 	return nil
 }
 
@@ -153,7 +153,7 @@ func stat(ctx context.Context, c *client, line call) error {
 		if err != nil {
 			return err
 		}
-		c.await(path, 'd', events)
+		c.printOnEvent(path, 'd', events)
 	}
 	found, err := c.conn.Stat(ctx, path)
 	if err == nil {

@@ -15,14 +15,14 @@ type watch struct {
 	stop context.CancelFunc
 }
 
-func (w watch) isOver() bool { return w.ctx.Err() != nil }
+func (w watch) isDone() bool { return w.ctx.Err() != nil }
 
 // eventNames maps event types to their Java names.
-var kinds = map[string]string{"created": "NodeCreated", "deleted": "NodeDeleted", "changed": "NodeDataChanged", "children": "NodeChildrenChanged"}
+var eventNames = map[string]string{"created": "NodeCreated", "deleted": "NodeDeleted", "changed": "NodeDataChanged", "children": "NodeChildrenChanged"}
 
 // printOnEvent registers a one-shot watch and prints its event in the background. It does nothing if events
 // is nil.
-func (c *client) await(path string, kind byte, events <-chan ops.Event) {
+func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 	if events == nil {
 		return
 	}
@@ -31,8 +31,8 @@ func (c *client) await(path string, kind byte, events <-chan ops.Event) {
 		defer w.stop()
 		select {
 		case e := <-events:
-			if e.Err == nil && !w.isOver() {
-				c.event("SyncConnected", kinds[e.Type], e.Path)
+			if e.Err == nil && !w.isDone() {
+				c.printEvent("SyncConnected", eventNames[e.Type], e.Path)
 			}
 		case <-w.ctx.Done():
 		}
@@ -43,7 +43,7 @@ func (c *client) await(path string, kind byte, events <-chan ops.Event) {
 func (c *client) watch(path string, kind byte) watch {
 	w := watch{kind: kind}
 	w.ctx, w.stop = context.WithCancel(c.session)
-	c.watches[path] = append(slices.DeleteFunc(c.watches[path], watch.isOver), w)
+	c.watches[path] = append(slices.DeleteFunc(c.watches[path], watch.isDone), w)
 	return w
 }
 
@@ -76,7 +76,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 		for {
 			notices, _, err := tail.Take(w.ctx, 0)
 			for _, n := range notices {
-				c.changes(n)
+				c.printChanges(n)
 			}
 			if err != nil {
 				return
@@ -86,25 +86,25 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-// changes prints the events of one znode.
-func (c *client) changes(n ops.Notice) {
+// printChanges prints the events of one znode.
+func (c *client) printChanges(n ops.Notice) {
 	for _, e := range []struct {
 		kind  string
 		count int
 	}{{"created", n.Created}, {"changed", n.Changed}, {"children", n.Children}, {"deleted", n.Deleted}} {
 		for range e.count {
-			c.event("SyncConnected", kinds[e.kind], n.Path)
+			c.printEvent("SyncConnected", eventNames[e.kind], n.Path)
 		}
 	}
 }
 
 // removalEvents maps each watch kind to the event printed when it is removed.
-var removed = map[byte]string{'c': "ChildWatchRemoved", 'd': "DataWatchRemoved", 'p': "PersistentWatchRemoved", 'r': "PersistentWatchRemoved"}
+var removalEvents = map[byte]string{'c': "ChildWatchRemoved", 'd': "DataWatchRemoved", 'p': "PersistentWatchRemoved", 'r': "PersistentWatchRemoved"}
 
 func removeWatches(_ context.Context, c *client, line call) error {
 	path := line.args[0]
 	asked := func(w watch) bool {
-		return !w.isOver() && (line.has(w.kind) || line.has('a') || (!line.has('c') && !line.has('d') && !line.has('p') && !line.has('r')))
+		return !w.isDone() && (line.has(w.kind) || line.has('a') || (!line.has('c') && !line.has('d') && !line.has('p') && !line.has('r')))
 	}
 	if !slices.ContainsFunc(c.watches[path], asked) {
 		return failed("there is no such watch of %s", path)
@@ -114,7 +114,7 @@ func removeWatches(_ context.Context, c *client, line call) error {
 			return false
 		}
 		w.stop()
-		c.event("SyncConnected", removed[w.kind], path)
+		c.printEvent("SyncConnected", removalEvents[w.kind], path)
 		return true
 	})
 	return nil

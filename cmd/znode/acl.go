@@ -50,7 +50,7 @@ type znodeACL struct {
 	ACL     []aclEntry `json:"acl"`
 }
 
-func controlOf(l acl.List) znodeACL {
+func toZnodeACL(l acl.List) znodeACL {
 	c := znodeACL{Path: l.Path, Version: l.Version, ACL: []aclEntry{}}
 	for _, e := range l.Entries {
 		c.ACL = append(c.ACL, aclEntry{e.Scheme, e.ID, ops.FormatPerms(e.Perms)})
@@ -66,7 +66,7 @@ type aclFlags struct {
 
 func (f *aclFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&f.recursive, "recursive", "r", false, "include everything below; -R is the same")
-	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
+	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	cmd.Flags().Int32VarP(&f.version, "aversion", "v", ops.Any, "only if the znode's aversion is `N`; -1 is any")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the new ACLs, and change nothing")
 	addStat(cmd)
@@ -97,7 +97,7 @@ func changeACLs(a *cli.App, cmd *cobra.Command, paths []string, which aclFlags, 
 	}
 	var all []znodeACL
 	for _, c := range changed {
-		all = append(all, controlOf(c.List))
+		all = append(all, toZnodeACL(c.List))
 	}
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		return cmp.Or(a.Print(render.Silent{Value: all}), readStatIfAsked(ctx, a, cmd, conn, matches), failures.OrNil())
@@ -108,7 +108,7 @@ func printNewACLs(a *cli.App, changed []acl.Changed) error {
 	var all []znodeACL
 	for _, c := range changed {
 		if !slices.Equal(c.Old, c.Entries) {
-			all = append(all, controlOf(c.List))
+			all = append(all, toZnodeACL(c.List))
 		}
 	}
 	return a.Print(render.Table[znodeACL]{Rows: render.Rows(all), Columns: []render.Column[znodeACL]{

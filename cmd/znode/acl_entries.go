@@ -19,7 +19,7 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 		for _, text := range aclparse.Split(list) {
 			e, err := aclparse.Read(text, passwordsOf(ctx, a))
 			if err != nil {
-				return nil, aclWordFailure(cmd, "", err)
+				return nil, aclParseFailure(cmd, "", err)
 			}
 			entries = append(entries, e)
 		}
@@ -28,13 +28,13 @@ func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []strin
 }
 
 // passwordReadError wraps a failure to read a password, which already carries an exit code and hint.
-type unreadPassword struct{ error }
+type passwordReadError struct{ error }
 
 func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
 	return func(user, where string) (string, error) {
 		password, err := a.Password(ctx, user, where)
 		if err != nil {
-			return "", unreadPassword{err}
+			return "", passwordReadError{err}
 		}
 		return password, nil
 	}
@@ -42,8 +42,8 @@ func passwordsOf(ctx context.Context, a *cli.App) aclparse.Passwords {
 
 // aclParseFailure adds an exit code and hint to an error from package aclparse. label is an optional message
 // prefix, such as a flag name.
-func aclWordFailure(cmd *cobra.Command, label string, err error) error {
-	if unread, ok := errors.AsType[unreadPassword](err); ok {
+func aclParseFailure(cmd *cobra.Command, label string, err error) error {
+	if unread, ok := errors.AsType[passwordReadError](err); ok {
 		return unread.error
 	}
 	if typed, ok := errors.AsType[*aclparse.PasswordError](err); ok {
@@ -80,7 +80,7 @@ func aclMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL) []w
 	var m aclparse.Map
 	for _, text := range maps {
 		if err := m.Add(text, passwordsOf(cmd.Context(), a), a.Selectors(cmd)); err != nil {
-			return nil, aclWordFailure(cmd, "--map-acl: ", err)
+			return nil, aclParseFailure(cmd, "--map-acl: ", err)
 		}
 	}
 	return m.Apply, nil

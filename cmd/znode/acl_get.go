@@ -26,12 +26,12 @@ Servers hide password hashes from clients without the admin permission.`,
   zooctl acl get -r /app`,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeACL
 				var failures ops.Failures
 				lists, err := acl.Read(ctx, conn, paths, recursive, &failures)
 				for _, l := range lists {
-					all = append(all, controlOf(l))
+					all = append(all, toZnodeACL(l))
 				}
 				if err != nil || len(all) == 0 {
 					return cmp.Or(err, failures.OrNil())

@@ -54,7 +54,7 @@ parent. The superuser may do everything, whatever the ACL says.`,
 				if err != nil {
 					return err
 				}
-				return cmp.Or(countEntries(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permitTable(all)))
+				return cmp.Or(tallyIdentities(ctx, conn, a.Selectors(cmd), path, ids), a.Print(permitTable(all)))
 			})
 		},
 	}
@@ -73,7 +73,7 @@ func permitTable(all []acl.Permit) render.View {
 
 // tallyIdentities records which of ids appear in the ACL of a znode or its parent, so that the others can be
 // reported.
-func countEntries(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
+func tallyIdentities(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
 	if len(ids) == 0 {
 		return nil
 	}

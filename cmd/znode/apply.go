@@ -23,7 +23,7 @@ type applyCounts struct {
 	Deleted int `json:"deleted"`
 }
 
-func appliedOf(n backup.Counts) applyCounts {
+func toApplyCounts(n backup.Counts) applyCounts {
 	return applyCounts{n[backup.Create], n[backup.Change], n[backup.Delete]}
 }
 
@@ -76,7 +76,7 @@ Exit codes:
 				return w.keepApplying(a, cmd, g)
 			}
 			n, err := w.apply(a, cmd, g)
-			if !hasAnswer(err) {
+			if !hasResult(err) {
 				return err
 			}
 			return cmp.Or(err, a.Print(render.Text{Text: n.String(), Value: n}))
@@ -116,8 +116,8 @@ func (w *applyFlags) apply(a *cli.App, cmd *cobra.Command, g *mutation.Gate) (ap
 		return applyCounts{}, err
 	}
 	err = plan.Run(ask)
-	if !hasAnswer(err) {
+	if !hasResult(err) {
 		return applyCounts{}, err
 	}
-	return appliedOf(plan.Counts()), cmp.Or(err, w.unread)
+	return toApplyCounts(plan.Counts()), cmp.Or(err, w.unread)
 }

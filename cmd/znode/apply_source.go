@@ -40,11 +40,11 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 		return location.Trusted(w.source.Snapshot(ctx, env.File(""), backup.Ignore{}))
 	}
 	target := env.Subtree(cmp.Or(w.opts.Path, w.source.Path))
-	if err := refuseOverlap(ctx, cmd, w.source, target); err != nil {
+	if err := rejectOverlap(ctx, cmd, w.source, target); err != nil {
 		return nil, nil, err
 	}
 	tree, closeTree, err := w.source.Snapshot(ctx, target, backup.Ignore{Paths: w.opts.Ignore.Paths})
-	if !hasAnswer(err) {
+	if !hasResult(err) {
 		return nil, nil, err
 	}
 	w.unread = err
@@ -53,7 +53,7 @@ func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, fu
 
 // rejectOverlap rejects an overlapping source and destination. Otherwise --prune could delete the source, and
 // --watch could copy its own output.
-func refuseOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Side) error {
+func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Side) error {
 	source, err := from.Ensemble.Conn(ctx)
 	if err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 )
 
 // hasColours reports whether the output is coloured.
-func hasColours(a *cli.App) bool { return forPeople(a) && palette.Wanted(a.Shell.Getenv) }
+func hasColours(a *cli.App) bool { return isHumanOutput(a) && palette.Enabled(a.Shell.Getenv) }
 
 // styleOf returns the style for the name of a znode, whose Stat may be unknown.
 func styleOf(s *ops.Stat) palette.Style {
@@ -40,7 +40,7 @@ func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.E
 		}
 		n := 0
 		for e, err := range found {
-			if n++; n <= maxMarked && err == nil {
+			if n++; n <= maxDecorated && err == nil {
 				held = append(held, e)
 			} else if !release() || !yield(e, err) {
 				return

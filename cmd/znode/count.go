@@ -36,7 +36,7 @@ larger subtree they count.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var all []znodeCount
 				var failures ops.Failures
 				counter := children.Counter{Walkable: children.MaxWalked}

@@ -41,7 +41,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.MayWrite(spec.Location, spec.Location, spec.WritesLastArgument, spec.Like("cp"), spec.Gated, spec.Exits(exit.CannotCreate), spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
+			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
 			env := locationflags.Env(a, cmd)
@@ -62,7 +62,7 @@ Exit codes:
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			source, err := warnOfReplacedFolder(a, from, to, opts.Overwrite)
+			source, err := warnOfReplacedDirectory(a, from, to, opts.Overwrite)
 			if err != nil {
 				return err
 			}
@@ -96,6 +96,6 @@ Exit codes:
 	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
 	spec.Ignored(cmd.Flags(), "recursive", "r") // cp is always recursive
-	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
+	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	return cmd
 }

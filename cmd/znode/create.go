@@ -58,7 +58,7 @@ Exit codes:
 				if err != nil || !c.Ephemeral || a.Shell.InShell {
 					return err
 				}
-				return hold(cmd.Context(), a, path)
+				return holdSession(cmd.Context(), a, path)
 			}
 			if !a.Shell.Background { // prompt for passwords now; the background process cannot
 				if _, err := parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
@@ -74,7 +74,7 @@ Exit codes:
 				ctx, stop := subprocess.UntilKilled(ctx)
 				defer stop()
 				held()
-				return hold(ctx, a, path)
+				return holdSession(ctx, a, path)
 			})
 		},
 	}
@@ -162,7 +162,7 @@ func (c *createFlags) validate(cmd *cobra.Command, args []string) error {
 }
 
 // holdSession keeps the session, and thus its ephemeral znode, alive until ctx is done.
-func hold(ctx context.Context, a *cli.App, path string) error {
+func holdSession(ctx context.Context, a *cli.App, path string) error {
 	conn, err := a.Conn(ctx)
 	if err != nil {
 		return err

@@ -33,17 +33,17 @@ func checkDecode(cmd *cobra.Command, encoding string) error {
 func isRaw(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == "text" }
 
 // decompressor decompresses the values found by a tree walk. Uncompressed values pass through unchanged.
-type expander struct {
+type decompressor struct {
 	view     valueView
 	failures *ops.Failures
-	unopened int // compressed values skipped because view.encoding does not match
+	skipped  int // compressed values skipped because view.encoding does not match
 }
 
 // all yields the visits with their values decompressed. A corrupt or oversized value counts as unreadable.
-func (e *expander) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
+func (e *decompressor) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
-			data, failed := e.expand(v.Data)
+			data, failed := e.decompress(v.Data)
 			if v.Data = data; failed != nil {
 				v.Data, v.Err = nil, failed
 				*e.failures = append(*e.failures, &ops.Error{Op: "read", Path: v.Path, Err: failed})
@@ -59,14 +59,14 @@ func (e *expander) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, 
 	}
 }
 
-func (e *expander) expand(data []byte) ([]byte, error) {
+func (e *decompressor) decompress(data []byte) ([]byte, error) {
 	switch found, asked := content.EncodingOf(data), e.view.encoding; {
 	case found != "" && (asked == found || asked == "auto"):
-		return e.view.of(data)
+		return e.view.transform(data)
 	case found != "":
-		e.unopened++
+		e.skipped++
 	case asked == "snappy": // the snappy block format has no magic number
-		if plain, err := e.view.of(data); err == nil {
+		if plain, err := e.view.transform(data); err == nil {
 			return plain, nil
 		}
 	}
@@ -74,12 +74,12 @@ func (e *expander) expand(data []byte) ([]byte, error) {
 }
 
 // warning returns a message about skipped compressed values, or "".
-func (e *expander) warning() string {
-	switch e.unopened {
+func (e *decompressor) warning() string {
+	switch e.skipped {
 	case 0:
 		return ""
 	case 1:
 		return "1 compressed value was not opened; --decode auto searches it"
 	}
-	return fmt.Sprintf("%d compressed values were not opened; --decode auto searches them", e.unopened)
+	return fmt.Sprintf("%d compressed values were not opened; --decode auto searches them", e.skipped)
 }

@@ -34,7 +34,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Location, spec.Location, spec.Like("diff"), spec.FiniteStream, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseEmpty(cmd, args); err != nil {
+			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err
 			}
 			ignore, err := parseIgnore(a, cmd, ignore, true)
@@ -69,7 +69,7 @@ Exit codes:
 			bar := a.Progress("compared", 0)
 			defer bar.Stop()
 			found := false
-			err = a.Print(differences(func(yield func(difference, error) bool) {
+			err = a.Print(differencesView(func(yield func(difference, error) bool) {
 				for d, err := range significantDifferences(ctx, trees, ignore, bar.Show) {
 					bar.Stop() // from here on the output shows the progress
 					found = found || err == nil
@@ -93,12 +93,12 @@ Exit codes:
 	locationflags.AddAt(cmd)
 	spec.RateFlag(cmd)
 	spec.Ignored(cmd.Flags(), "recursive", "r") // diff is always recursive
-	spec.AlsoLetter(cmd.Flags(), "recursive", "R")
+	spec.AliasShorthand(cmd.Flags(), "recursive", "R")
 	return cmd
 }
 
 // significantDifferences yields the differences that are not ignored.
-func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ignored, p backup.Progress) func(func(difference, error) bool) {
+func significantDifferences(ctx context.Context, trees [2]backup.Tree, ignore ignoreFlags, p backup.Progress) func(func(difference, error) bool) {
 	return func(yield func(difference, error) bool) {
 		for d, err := range backup.Diff(ctx, trees[0], trees[1], ignore.Ignore, p) {
 			if err != nil {

@@ -14,8 +14,8 @@ import (
 // difference is the output of diff and plan for one znode.
 type difference = backup.Description
 
-// differences returns the view of a stream of differences.
-func differences(events func(func(difference, error) bool)) render.View {
+// differencesView returns the view of a stream of differences.
+func differencesView(events func(func(difference, error) bool)) render.View {
 	return render.Stream[difference]{
 		Events: events,
 		Columns: []render.Column[difference]{
@@ -27,8 +27,8 @@ func differences(events func(func(difference, error) bool)) render.View {
 	}
 }
 
-// ignored is the value of --ignore.
-type ignored struct {
+// ignoreFlags is the value of --ignore.
+type ignoreFlags struct {
 	backup.Ignore
 
 	fields []string
@@ -37,7 +37,7 @@ type ignored struct {
 const ignoreHelp = "`WHAT`: ignore differences in: acl, newline (at the end of a value), /PATTERN (subtrees)"
 
 // parseIgnore reads --ignore of the commands that compare two trees.
-func parseIgnore(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignored, error) {
+func parseIgnore(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
 	g, err := readIgnored(cmd, values, fields)
 	for _, text := range g.Paths {
 		a.Selectors(cmd).AddSubtrees("--ignore", text, "no znode")
@@ -52,8 +52,8 @@ func parseIgnore(a *cli.App, cmd *cobra.Command, values []string, fields bool) (
 	return g, err
 }
 
-func readIgnored(cmd *cobra.Command, values []string, fields bool) (ignored, error) {
-	var g ignored
+func readIgnored(cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
+	var g ignoreFlags
 	for _, v := range values {
 		switch {
 		case v == "acl":

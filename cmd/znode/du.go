@@ -51,7 +51,7 @@ with the most znodes first. ` + pathstats.Rules,
 				}
 				return render.Size(bytes)
 			}
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
 				if patterns {
 					roots, ancestor := pathstats.Outermost(paths)
@@ -59,13 +59,13 @@ with the most znodes first. ` + pathstats.Rules,
 					if err != nil {
 						return err
 					}
-					return cmp.Or(a.Print(patternsTable(orFailures(first(limit, render.Rows(all)), &failures), size)), failures.OrNil())
+					return cmp.Or(a.Print(patternsTable(orFailures(limitRows(limit, render.Rows(all)), &failures), size)), failures.OrNil())
 				}
 				all, err := find.Usages(ctx, conn, paths, depth, &failures)
 				if err != nil {
 					return err
 				}
-				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(first(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
+				return cmp.Or(a.Print(render.Table[find.Usage]{Rows: orFailures(limitRows(limit, render.Rows(all)), &failures), Columns: []render.Column[find.Usage]{
 					{Name: "size", Cell: func(u find.Usage) any { return size(u.Size) }},
 					{Name: "znodes", Cell: func(u find.Usage) any { return u.Znodes }},
 					{Name: "path", Cell: func(u find.Usage) any { return u.Path }},

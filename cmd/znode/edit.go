@@ -63,8 +63,8 @@ each of these cases it keeps your text in a file, and names the file.`,
 			if !utf8.Valid(data) {
 				return &cli.Failure{Op: "edit", Path: path, Err: content.ErrNotText, Hint: editAsFile.With(path)}
 			}
-			d := draftOf(data)
-			file, err := d.file(ops.Base(path))
+			d := newEditBuffer(data)
+			file, err := d.writeTempFile(ops.Base(path))
 			if err != nil {
 				return err
 			}
@@ -82,30 +82,30 @@ each of these cases it keeps your text in a file, and names the file.`,
 }
 
 // editBuffer is a znode value prepared for editing.
-type draft struct {
+type editBuffer struct {
 	text         []byte // text shown in the editor
-	oneLine      bool   // the value was compact JSON and has been indented
+	compactJSON  bool   // the value was compact JSON and has been indented
 	json         bool
 	finalNewline bool // the value ends with a newline
 }
 
-func draftOf(data []byte) draft {
-	d := draft{text: data, json: json.Valid(data), finalNewline: bytes.HasSuffix(data, []byte("\n"))}
+func newEditBuffer(data []byte) editBuffer {
+	d := editBuffer{text: data, json: json.Valid(data), finalNewline: bytes.HasSuffix(data, []byte("\n"))}
 	var compact, indented bytes.Buffer
 	if d.json && json.Compact(&compact, data) == nil && bytes.Equal(compact.Bytes(), data) && json.Indent(&indented, data, "", "  ") == nil {
-		d.text, d.oneLine = append(indented.Bytes(), '\n'), true
+		d.text, d.compactJSON = append(indented.Bytes(), '\n'), true
 	}
 	return d
 }
 
 // value converts edited text back to znode data. It undoes the indentation and removes a final newline added
 // by the editor.
-func (d draft) value(text []byte) []byte {
+func (d editBuffer) value(text []byte) []byte {
 	if !d.finalNewline {
 		text = bytes.TrimSuffix(text, []byte("\n"))
 	}
 	var compact bytes.Buffer
-	if d.oneLine && json.Compact(&compact, text) == nil {
+	if d.compactJSON && json.Compact(&compact, text) == nil {
 		return compact.Bytes()
 	}
 	return text
@@ -113,7 +113,7 @@ func (d draft) value(text []byte) []byte {
 
 // writeTempFile writes the text to a private temporary file. The file is named after the znode so that the
 // editor can detect the syntax.
-func (d draft) file(name string) (string, error) {
+func (d editBuffer) writeTempFile(name string) (string, error) {
 	dir, err := os.MkdirTemp("", "zooctl-edit-")
 	if err != nil {
 		return "", err
@@ -140,7 +140,7 @@ func editorCommand(editor, file string) []string {
 }
 
 // edit runs the editor and writes the result, unless the znode has changed by then.
-func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen ops.Stat, d draft, file string) error {
+func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen ops.Stat, d editBuffer, file string) error {
 	t, err := a.Target(cmd.Context())
 	if err != nil {
 		return err
@@ -175,5 +175,5 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 	if err != nil {
 		return err
 	}
-	return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
+	return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 }

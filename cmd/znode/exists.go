@@ -13,7 +13,7 @@ import (
 )
 
 // existsResult is the JSON and YAML output of exists.
-type presence struct {
+type existsResult struct {
 	Path   string `json:"path"`
 	Exists bool   `json:"exists"`
 }
@@ -33,15 +33,15 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []presence
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+				var all []existsResult
 				missing := false
 				for _, path := range paths {
 					_, ok, err := conn.Exists(lastRead(ctx, a, paths), path)
 					if err != nil {
 						return err
 					}
-					all = append(all, presence{path, ok})
+					all = append(all, existsResult{path, ok})
 					missing = missing || !ok
 				}
 				if err := a.Print(existsView(a, all)); err != nil {
@@ -58,13 +58,13 @@ Exit codes:
 	return cmd
 }
 
-func existsView(a *cli.App, all []presence) render.View {
+func existsView(a *cli.App, all []existsResult) render.View {
 	if !a.Terminal && (a.Output == "text" || a.Output == "wide") {
 		return render.Silent{}
 	}
-	return render.Table[presence]{Rows: render.Rows(all), Columns: []render.Column[presence]{
-		{Name: "path", Cell: func(p presence) any { return p.Path }},
-		{Name: "exists", Cell: func(p presence) any { return yesOrNo(p.Exists) }},
+	return render.Table[existsResult]{Rows: render.Rows(all), Columns: []render.Column[existsResult]{
+		{Name: "path", Cell: func(p existsResult) any { return p.Path }},
+		{Name: "exists", Cell: func(p existsResult) any { return yesOrNo(p.Exists) }},
 	}}
 }
 

@@ -19,8 +19,8 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// exported is the result of export in JSON and YAML.
-type exported struct {
+// exportResult is the result of export in JSON and YAML.
+type exportResult struct {
 	Path string `json:"path"`
 	File string `json:"file"`
 	backup.Summary
@@ -100,7 +100,7 @@ func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name stri
 		a.Notice(name + " is written, but lacks " + unread + " that could not be read, and those below")
 	}
 	if !e.Kept {
-		if err := a.Print(render.Silent{Value: exported{path, name, e.Summary}}); err != nil {
+		if err := a.Print(render.Silent{Value: exportResult{path, name, e.Summary}}); err != nil {
 			return err
 		}
 	}

@@ -97,7 +97,7 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 
 // resolveACLEntries replaces password references in --acl with hashes, and warns about entries that can never
 // match.
-func (f *filterFlags) readEntries(a *cli.App, cmd *cobra.Command) {
+func (f *filterFlags) resolveACLEntries(a *cli.App, cmd *cobra.Command) {
 	read := func(text string) string {
 		e, err := aclparse.Parse(text)
 		_, secret, _ := strings.Cut(e.ID, ":")
@@ -107,7 +107,7 @@ func (f *filterFlags) readEntries(a *cli.App, cmd *cobra.Command) {
 			}
 		}
 		_, typed := errors.AsType[*aclparse.PasswordError](err)
-		_, unread := errors.AsType[unreadPassword](err)
+		_, unread := errors.AsType[passwordReadError](err)
 		if unread || errors.Is(err, aclparse.ErrRefused) || (typed && secret != "x" && !aclparse.MayBeHash(secret)) {
 			a.Notice("--acl matches nothing: " + err.Error())
 		}

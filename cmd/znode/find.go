@@ -59,7 +59,7 @@ CMD fails, and exits with the last failure's status.`,
 			if err != nil {
 				return err
 			}
-			w.filter.readEntries(a, cmd)
+			w.filter.resolveACLEntries(a, cmd)
 			filter, err := w.filter.parse(cmd)
 			switch {
 			case err != nil:
@@ -80,9 +80,9 @@ CMD fails, and exits with the last failure's status.`,
 			if err != nil {
 				return err
 			}
-			return read(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
+			return readPaths(a, cmd, roots, func(ctx context.Context, conn *ops.Conn, roots []string) error {
 				var failures ops.Failures
-				found := first(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
+				found := limitRows(w.limit, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: w.long, HideKeepers: true}, &failures))
 				switch {
 				case argv != nil:
 					err = runForEach(a, cmd, conn, argv, found, &failures)
@@ -136,27 +136,27 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 		return err
 	}
 	if w.dryRun {
-		victims, err := g.PreviewDeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
-		return printVictims(a, victims, err)
+		targets, err := g.PreviewDeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
+		return printDeletions(a, targets, err)
 	}
 	n, err := g.DeleteFound(a.Paths(roots), filter, w.noPreserveRoot)
-	if !hasAnswer(err) {
+	if !hasResult(err) {
 		return err
 	}
 	return cmp.Or(a.Print(render.Silent{Value: map[string]int{"removed": n}}), err)
 }
 
-// placeholder stands for the path in the arguments of a command.
-const placeholder = "{}"
+// pathPlaceholder stands for the path in the arguments of a command.
+const pathPlaceholder = "{}"
 
 func checkForEach(cmd *cobra.Command, run runner.Command) error {
 	if err := run.Check(); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(run.Argv, func(arg string) bool { return strings.Contains(arg, placeholder) }) {
+	if !slices.ContainsFunc(run.Argv, func(arg string) bool { return strings.Contains(arg, pathPlaceholder) }) {
 		return nil
 	}
-	if err := run.CheckPlaceholder(placeholder); err != nil {
+	if err := run.CheckPlaceholder(pathPlaceholder); err != nil {
 		return cli.UsageErrorf(cmd, "%v", err)
 	}
 	return nil
@@ -178,7 +178,7 @@ func runForEach(a *cli.App, cmd *cobra.Command, conn *ops.Conn, argv []string, f
 			*failures = append(*failures, &ops.Error{Op: "get", Path: v.Path, Err: err})
 			continue
 		}
-		run, err := a.ChildCommand(a.Line.Target, argv).WithItem(runner.Item{Data: []byte(v.Path)}, placeholder)
+		run, err := a.ChildCommand(a.Line.Target, argv).WithItem(runner.Item{Data: []byte(v.Path)}, pathPlaceholder)
 		if err != nil {
 			return err
 		}

@@ -53,12 +53,12 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 					return cli.UsageErrorf(cmd, "--field: %v", err)
 				}
 			}
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				found, err := conn.ReadAll(lastRead(ctx, a, paths), paths, ops.Want{Data: true})
 				if err != nil {
 					return err
 				}
-				values := shownValues{view: v, paths: paths, found: found}
+				values := valueIterator{view: v, paths: paths, found: found}
 				if !values.next() {
 					return values.failures
 				}
@@ -83,7 +83,7 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 // textForm holds the zkCli.sh flags that print a value as base64 or as a hex dump.
 type textForm struct{ base64, hex bool }
 
-func (f textForm) of(data []byte) []byte {
+func (f textForm) format(data []byte) []byte {
 	switch {
 	case f.hex:
 		return []byte(strings.TrimSuffix(hex.Dump(data), "\n"))
@@ -101,7 +101,7 @@ type valueView struct {
 	raw      bool // the output is raw bytes, with no formatting
 }
 
-func (v valueView) of(data []byte) ([]byte, error) {
+func (v valueView) transform(data []byte) ([]byte, error) {
 	var err error
 	if v.encoding != "" {
 		data, err = content.Decode(data, v.encoding)
@@ -112,7 +112,7 @@ func (v valueView) of(data []byte) ([]byte, error) {
 	if err == nil && v.encoding != "" && !v.raw && tooLargeToFormat(data) {
 		return nil, errtext.New(content.ErrEncoding, "it expands to more than %d MiB of output: send it to a file or pipe, without -o", maxFormatted>>20)
 	}
-	return v.as.of(data), err
+	return v.as.format(data), err
 }
 
 // maxFormatted limits the size of a decompressed value after escaping. Formatting needs several times that
@@ -129,19 +129,19 @@ func tooLargeToFormat(data []byte) bool {
 	return size > maxFormatted
 }
 
-// shownValues converts one value at a time, because each may expand to [content.MaxDecoded].
-type shownValues struct {
+// valueIterator converts one value at a time, because each may expand to [content.MaxDecoded].
+type valueIterator struct {
 	view  valueView
 	paths []string // paths not yet processed
 	found []ops.Found
 
 	current  render.Datum
-	statuses []status
+	statuses []statResult
 	failures ops.Failures
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.
-func (s *shownValues) next() bool {
+func (s *valueIterator) next() bool {
 	large := len(s.current.Bytes) > maxFormatted
 	s.current = render.Datum{}
 	for len(s.paths) > 0 {
@@ -152,14 +152,14 @@ func (s *shownValues) next() bool {
 		s.paths, s.found = s.paths[1:], s.found[1:]
 		data, err := f.Data, f.Err
 		if err == nil {
-			data, err = s.view.of(data)
+			data, err = s.view.transform(data)
 		}
 		if err != nil {
 			s.failures = append(s.failures, &ops.Error{Op: "get", Path: path, Err: err})
 			large = errors.Is(err, content.ErrEncoding)
 			continue
 		}
-		s.statuses = append(s.statuses, status{Path: path, Stat: f.Stat})
+		s.statuses = append(s.statuses, statResult{Path: path, Stat: f.Stat})
 		s.current = render.Datum{Name: path, Bytes: data}
 		if !s.view.raw {
 			s.current.Value = znode{path, render.Bytes(data), f.Stat}
@@ -170,7 +170,7 @@ func (s *shownValues) next() bool {
 }
 
 // all yields the current value and the following ones.
-func (s *shownValues) all(yield func(render.Datum) bool) {
+func (s *valueIterator) all(yield func(render.Datum) bool) {
 	for yield(s.current) {
 		if !s.next() {
 			return

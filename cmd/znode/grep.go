@@ -50,11 +50,11 @@ Exit codes:
 			if err := cmp.Or(err, checkDecode(cmd, g.encoding)); err != nil {
 				return err
 			}
-			return read(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args[1:], func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				s := grep.Search{Matcher: m}
 				var failures ops.Failures
 				noLines := g.pathsOnly || g.without || g.count || g.silent
-				values := expander{view: valueView{encoding: g.encoding, raw: noLines || isRaw(a)}, failures: &failures}
+				values := decompressor{view: valueView{encoding: g.encoding, raw: noLines || isRaw(a)}, failures: &failures}
 				err := g.print(a, &s, values.all(find.Subtrees(ctx, conn, paths, ops.ScanOptions{Data: true, HideKeepers: true}, &failures)), &failures)
 				if warning := values.warning(); warning != "" && !(s.Selected && g.silent) {
 					a.Notice("grep: " + warning)

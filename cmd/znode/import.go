@@ -21,7 +21,7 @@ import (
 )
 
 // importResult holds the znode counts that import prints.
-type imported struct {
+type importResult struct {
 	Created    int `json:"created"`
 	Changed    int `json:"changed"`
 	Unchanged  int `json:"unchanged"`
@@ -56,7 +56,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.File, spec.Znode.Optional(), spec.Gated, spec.Exits(exit.CannotCreate), spec.ReadsInput, spec.IfEmpty("nothing would change")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(refuseEmpty(cmd, args), refuseKeepWithOverwrite(cmd, opts)); err != nil {
+			if err := cmp.Or(rejectEmptyArgs(cmd, args), rejectKeepWithOverwrite(cmd, opts)); err != nil {
 				return err
 			}
 			if len(args) == 2 {
@@ -69,7 +69,7 @@ Exit codes:
 			if opts.MapACL, err = aclMap(a, cmd, maps); err != nil {
 				return err
 			}
-			tree, closeTree, err := openImported(a, cmd, args[0], opts.Path)
+			tree, closeTree, err := openImportSource(a, cmd, args[0], opts.Path)
 			if err != nil {
 				return err
 			}
@@ -109,7 +109,7 @@ Exit codes:
 }
 
 // openImportSource opens an export file, an export directory or a data directory.
-func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
+func openImportSource(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tree, func(), error) {
 	env := locationflags.Env(a, cmd)
 	source := env.Parse(name)
 	if err := env.CheckAt(source); err != nil {
@@ -126,11 +126,11 @@ func openImported(a *cli.App, cmd *cobra.Command, name, root string) (backup.Tre
 // runImport executes a plan and prints its result.
 func runImport(a *cli.App, plan *mutation.Plan) error {
 	err := plan.Run(false)
-	if !hasAnswer(err) {
+	if !hasResult(err) {
 		return err
 	}
 	n := plan.Counts()
-	result := imported{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
+	result := importResult{n[backup.Create], n[backup.Change], n[backup.Keep] + n[backup.Finish], n[backup.Unread], n[backup.Ephemeral], n[backup.Denied]}
 	printed := a.Print(render.Text{
 		Text:  fmt.Sprintf("created %d, changed %d, unchanged %d", result.Created, result.Changed, result.Unchanged),
 		Value: result,
@@ -150,7 +150,7 @@ func addKeepExisting(cmd *cobra.Command, keep *bool) {
 	cmd.Flags().BoolVar(keep, "keep-existing", false, "create only the missing znodes, and keep those that differ")
 }
 
-func refuseKeepWithOverwrite(cmd *cobra.Command, opts backup.ImportOptions) error {
+func rejectKeepWithOverwrite(cmd *cobra.Command, opts backup.ImportOptions) error {
 	if opts.KeepExisting && opts.Overwrite {
 		return cli.UsageErrorf(cmd, "--keep-existing and --overwrite exclude each other")
 	}

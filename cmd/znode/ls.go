@@ -21,11 +21,11 @@ import (
 // lsFlags are the flags of ls.
 type lsFlags struct {
 	listStyle
-	recursive, itself, reverse, oneColumn bool
-	order                                 string
-	limit, depth                          int
-	byPattern                             bool // the paths were expanded from a glob
-	paced                                 bool // --rate is set, so fetching Stats for colours would be too slow
+	recursive, listSelf, reverse, oneColumn bool
+	order                                   string
+	limit, depth                            int
+	byPattern                               bool // the paths were expanded from a glob
+	rateLimited                             bool // --rate is set, so fetching Stats for colours would be too slow
 }
 
 // listStyle controls how a list of znodes is displayed.
@@ -56,7 +56,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.IfEmpty("no children"), spec.Everyday),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			switch _, known := orders[l.order]; {
+			switch _, known := sortOrders[l.order]; {
 			case !known:
 				return cli.UsageErrorf(cmd, "--sort %s: want one of %s", l.order, orderNames())
 			case l.limit < 0:
@@ -64,12 +64,12 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 			case cmd.Flags().Changed("depth") && (l.depth < 1 || !l.recursive):
 				return cli.UsageErrorf(cmd, "--depth must be at least 1 and requires -R")
 			}
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 				var failures ops.Failures
-				_, l.paced = spec.RateOf(cmd)
+				_, l.rateLimited = spec.RateOf(cmd)
 				l.byPattern = hasPattern(a, args, paths)
-				l.full = l.recursive || l.itself || isList(a, args, paths)
-				if !l.recursive && !l.long && orders[l.order] == nil && !asksForStat(cmd) && !forPeople(a) { // only the names
+				l.full = l.recursive || l.listSelf || isList(a, args, paths)
+				if !l.recursive && !l.long && sortOrders[l.order] == nil && !asksForStat(cmd) && !isHumanOutput(a) { // only the names
 					ctx = lastRead(ctx, a, paths)
 				}
 				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
@@ -84,13 +84,13 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 	cmd.Flags().BoolVarP(&l.recursive, "recursive", "R", false, "list the whole subtree; -r is the same")
 	cmd.Flags().IntVar(&l.depth, "depth", 0, "with -R, list `N` levels")
 	cmd.Flags().BoolVarP(&l.long, "long", "l", false, "add size, children, version, time and owner")
-	cmd.Flags().BoolVarP(&l.itself, "directory", "d", false, "list each PATH itself, not its children")
+	cmd.Flags().BoolVarP(&l.listSelf, "directory", "d", false, "list each PATH itself, not its children")
 	cmd.Flags().BoolVarP(&l.oneColumn, "one-column", "1", false, "print one name per line, also on a terminal")
 	cmd.Flags().BoolVar(&l.reverse, "reverse", false, "reverse the order")
 	cmd.Flags().StringVar(&l.order, "sort", "name", "`KEY`: sort by "+orderNames()+"; largest or newest first; -S is size, -t is modified")
-	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(orders))...)
+	spec.Choices(cmd.Flags(), "sort", slices.Sorted(maps.Keys(sortOrders))...)
 	cmd.Flags().IntVar(&l.limit, "limit", 0, "list only the first `N`")
-	spec.AlsoLetter(cmd.Flags(), "recursive", "r")
+	spec.AliasShorthand(cmd.Flags(), "recursive", "r")
 	addHumanReadable(cmd, &l.withUnits)
 	addWatch(a, cmd, l.watch)
 	addStat(cmd)
@@ -102,21 +102,21 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 // rows returns the znodes to list, in order.
 func (l *lsFlags) rows(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
 	found := l.walk(ctx, a, conn, paths, failures)
-	if forPeople(a) && !l.recursive {
+	if isHumanOutput(a) && !l.recursive {
 		found = inNaturalOrder(found)
 	}
-	if compare := orders[l.order]; compare != nil {
+	if compare := sortOrders[l.order]; compare != nil {
 		found = sorted(found, compare)
 	}
 	if l.reverse {
-		found = asAWhole(found, func(all []ops.Entry) error { slices.Reverse(all); return nil })
+		found = transformAll(found, func(all []ops.Entry) error { slices.Reverse(all); return nil })
 	}
-	return first(l.limit, found)
+	return limitRows(l.limit, found)
 }
 
 func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []string, failures *ops.Failures) iter.Seq2[ops.Entry, error] {
-	opts := ops.ScanOptions{Stat: l.long || orders[l.order] != nil, Depth: 1, HideKeepers: true}
-	if l.itself {
+	opts := ops.ScanOptions{Stat: l.long || sortOrders[l.order] != nil, Depth: 1, HideKeepers: true}
+	if l.listSelf {
 		var roots find.Filter
 		roots.MaxDepth(0)
 		return entries(roots.Find(ctx, conn, paths, opts, failures))
@@ -125,10 +125,10 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 		opts.Depth = l.depth
 	}
 	visits := find.Subtrees(ctx, conn, paths, opts, failures)
-	if l.byPattern && !forPeople(a) && !l.recursive {
+	if l.byPattern && !isHumanOutput(a) && !l.recursive {
 		return entries(withoutLeaves(a, visits))
 	}
-	if !forPeople(a) || l.recursive || (!l.long && !l.full) {
+	if !isHumanOutput(a) || l.recursive || (!l.long && !l.full) {
 		return entries(withoutRoots(visits))
 	}
 	return func(yield func(ops.Entry, error) bool) {
@@ -145,15 +145,15 @@ func (l *lsFlags) walk(ctx context.Context, a *cli.App, conn *ops.Conn, paths []
 
 func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) render.View {
 	switch {
-	case !forPeople(a):
+	case !isHumanOutput(a):
 		return listing(found, l.listStyle)
 	case l.long || l.recursive || l.oneColumn:
-		if hasColours(a) && !l.paced && !l.long && orders[l.order] == nil {
+		if hasColours(a) && !l.rateLimited && !l.long && sortOrders[l.order] == nil {
 			found = withStatsIfShort(ctx, conn, found)
 		}
 		return listing(withReadableNames(found), listStyle{full: l.full, long: l.long})
 	}
-	return namesView(withReadableNames(withMarks(ctx, a, conn, found)), l.full)
+	return namesView(withReadableNames(withIndicators(ctx, a, conn, found)), l.full)
 }
 
 // printWithStats prints a list and the Stat of its parents as one document.
@@ -170,7 +170,7 @@ func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.
 }
 
 // sortOrders maps each --sort key to its comparison function. A nil function keeps the scan order.
-var orders = map[string]func(x, y *ops.Stat) int{
+var sortOrders = map[string]func(x, y *ops.Stat) int{
 	"name":     nil,
 	"size":     func(x, y *ops.Stat) int { return cmp.Compare(y.DataLength, x.DataLength) },
 	"children": func(x, y *ops.Stat) int { return cmp.Compare(y.NumChildren, x.NumChildren) },
@@ -179,11 +179,11 @@ var orders = map[string]func(x, y *ops.Stat) int{
 	"created":  func(x, y *ops.Stat) int { return cmp.Compare(y.Czxid, x.Czxid) },
 }
 
-func orderNames() string { return strings.Join(slices.Sorted(maps.Keys(orders)), ", ") }
+func orderNames() string { return strings.Join(slices.Sorted(maps.Keys(sortOrders)), ", ") }
 
 // sorted sorts znodes by compare. Unreadable znodes come last.
 func sorted(found iter.Seq2[ops.Entry, error], compare func(x, y *ops.Stat) int) iter.Seq2[ops.Entry, error] {
-	return asAWhole(found, func(all []ops.Entry) error {
+	return transformAll(found, func(all []ops.Entry) error {
 		slices.SortStableFunc(all, func(x, y ops.Entry) int {
 			if x.Stat == nil || y.Stat == nil {
 				return cmp.Compare(btoi(x.Stat == nil), btoi(y.Stat == nil))

@@ -14,11 +14,11 @@ import (
 
 // maxDecorated is the largest number of entries that get colours or the indicators "/" and "*". Each entry
 // costs a request.
-const maxMarked = 5000
+const maxDecorated = 5000
 
 // isHumanOutput reports whether the output is default text on a terminal. It is false for -o wide, which
 // shows names exactly as stored.
-func forPeople(a *cli.App) bool { return a.Terminal && a.Output == "text" }
+func isHumanOutput(a *cli.App) bool { return a.Terminal && a.Output == "text" }
 
 // namesView lays names out in columns, with the indicator "/" after a parent and "*" after an ephemeral
 // znode.
@@ -41,9 +41,9 @@ func namesView(found iter.Seq2[ops.Entry, error], full bool) render.View {
 }
 
 // withIndicators adds the Stats that namesView needs for its indicators, unless the list is too long.
-func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
-	return asAWhole(found, func(all []ops.Entry) error {
-		if len(all) > maxMarked {
+func withIndicators(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
+	return transformAll(found, func(all []ops.Entry) error {
+		if len(all) > maxDecorated {
 			a.Notice("the list is too long to show the / and * indicators; -l shows children and owners")
 			return nil
 		}
@@ -53,7 +53,7 @@ func withMarks(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[
 
 // inNaturalOrder sorts znodes so that node-2 comes before node-10.
 func inNaturalOrder(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
-	return asAWhole(found, func(all []ops.Entry) error {
+	return transformAll(found, func(all []ops.Entry) error {
 		slices.SortFunc(all, func(x, y ops.Entry) int { return children.Compare(x.Path, y.Path) })
 		return nil
 	})
@@ -72,7 +72,7 @@ func withReadableNames(found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, e
 }
 
 // transformAll collects all entries, calls change on the slice, and then yields them.
-func asAWhole(found iter.Seq2[ops.Entry, error], change func([]ops.Entry) error) iter.Seq2[ops.Entry, error] {
+func transformAll(found iter.Seq2[ops.Entry, error], change func([]ops.Entry) error) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		all, err := collect(found)
 		if err == nil {

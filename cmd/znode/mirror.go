@@ -166,7 +166,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	m.react.Command, m.react.OnMessage = reaction(a, t, m.argv, false), a.Notice
+	m.react.Command, m.react.OnMessage = commandForEvents(a, t, m.argv, false), a.Notice
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}
@@ -191,7 +191,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, err error) {
 	m.watch.OnMessage = a.Notice
 	dial, top := a.Keep(ctx, !m.once).OpenForWatch, m.watch.Paths[0]
-	if m.copy.Source, err = lineSource(ctx, a); err != nil {
+	if m.copy.Source, err = sourceConnString(ctx, a); err != nil {
 		return nil, err
 	}
 	mustExist := warnOfOtherSource(a, m.dir, mirror.SourceOf(top, m.dir), m.copy.Source) && !m.once && !m.allowMissing

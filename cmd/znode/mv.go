@@ -38,7 +38,7 @@ Exit codes:
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Location, spec.Location, spec.WritesLastArgument, spec.Like("mv"), spec.Gated, spec.Exits(exit.CannotCreate)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseEmpty(cmd, args); err != nil {
+			if err := rejectEmptyArgs(cmd, args); err != nil {
 				return err
 			}
 			env := locationflags.Env(a, cmd)

@@ -50,7 +50,7 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 	if err := env.CheckAt(w.source); err != nil {
 		return err
 	}
-	if err := refuseEmpty(cmd, args); err != nil {
+	if err := rejectEmptyArgs(cmd, args); err != nil {
 		return err
 	}
 	if len(args) == 2 {
@@ -66,7 +66,7 @@ func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error 
 
 // rejectEmptyArgs rejects empty arguments. An empty PATH would default to the path recorded in the export,
 // and so target the original subtree.
-func refuseEmpty(cmd *cobra.Command, args []string) error {
+func rejectEmptyArgs(cmd *cobra.Command, args []string) error {
 	if slices.Contains(args, "") {
 		return cli.UsageErrorf(cmd, "an argument is empty")
 	}
@@ -89,7 +89,7 @@ func (w *applyFlags) open(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), 
 
 // review compares the tree with the ensemble, and prints what would change.
 func (w *applyFlags) review(ctx context.Context, a *cli.App, g *mutation.Gate, conn *ops.Conn, tree backup.Tree) (plan *mutation.Plan, err error) {
-	printed := a.Print(differences(func(yield func(difference, error) bool) {
+	printed := a.Print(differencesView(func(yield func(difference, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		more := true

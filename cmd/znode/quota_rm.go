@@ -37,7 +37,7 @@ The znodes stay.`,
 				}
 				for _, l := range quotaLimits {
 					if cmd.Flags().Changed(l.name) {
-						*l.of(&all[i]) = -1
+						*l.field(&all[i]) = -1
 					}
 				}
 				return conn.SetQuota(ctx, all[i])

@@ -17,7 +17,7 @@ import (
 // quotaLimit describes the flag for one quota limit.
 type quotaLimit struct {
 	name, letter, usage string
-	of                  func(q *ops.Quota) *int64
+	field               func(q *ops.Quota) *int64
 }
 
 // quotaLimits lists the limit flags. Their short options match zkCli.sh.
@@ -42,16 +42,16 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 	}
 	for _, f := range quotaLimits {
 		if strings.HasSuffix(f.name, "bytes") {
-			cmd.Flags().VarP(spec.Size(f.of(&limits), -1), f.name, f.letter, f.usage)
+			cmd.Flags().VarP(spec.Size(f.field(&limits), -1), f.name, f.letter, f.usage)
 		} else {
-			cmd.Flags().Int64VarP(f.of(&limits), f.name, f.letter, -1, f.usage)
+			cmd.Flags().Int64VarP(f.field(&limits), f.name, f.letter, -1, f.usage)
 		}
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		some := false
 		for _, f := range quotaLimits {
 			some = some || cmd.Flags().Changed(f.name)
-			if *f.of(&limits) < -1 {
+			if *f.field(&limits) < -1 {
 				return cli.UsageErrorf(cmd, "--%s must not be negative", f.name)
 			}
 		}
@@ -70,7 +70,7 @@ Limits that you do not give stay as they are, and -1 means none. Quotas cannot b
 			}
 			for _, f := range quotaLimits {
 				if cmd.Flags().Changed(f.name) {
-					*f.of(&q) = *f.of(&limits)
+					*f.field(&q) = *f.field(&limits)
 				}
 			}
 			q.Path = path

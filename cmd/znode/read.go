@@ -32,7 +32,7 @@ func syncIfAsked(ctx context.Context, cmd *cobra.Command, conn *ops.Conn) error 
 
 // readPaths expands the globs in args and calls f with the resulting paths on the command's session.
 // Per-znode failures from the expansion and from f are reported together.
-func read(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
+func readPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context.Context, conn *ops.Conn, paths []string) error) error {
 	return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 		if err := syncIfAsked(ctx, cmd, conn); err != nil {
 			return err
@@ -65,7 +65,7 @@ func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (pat
 		if err != nil {
 			return nil, nil, err
 		}
-		if found = recipelayout.WithoutKeepers(found, pattern); len(found) == 0 {
+		if found = recipelayout.WithoutPlaceholders(found, pattern); len(found) == 0 {
 			found = []string{pattern}
 		}
 		if order := zpath.OrderOf(ctx); order != nil {
@@ -159,7 +159,7 @@ func entries(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Entry, error] {
 }
 
 // limitRows yields the first n rows, or all rows if n is 0.
-func first[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
+func limitRows[T any](n int, rows iter.Seq2[T, error]) iter.Seq2[T, error] {
 	if n == 0 {
 		return rows
 	}
@@ -198,7 +198,7 @@ func isGoneBelow(paths []string, path string, err error) bool {
 }
 
 // hasResult reports whether err is nil or a partial failure, so that the command still has a result to print.
-func hasAnswer(err error) bool {
+func hasResult(err error) bool {
 	_, partial := errors.AsType[ops.Failures](err)
 	return err == nil || partial
 }

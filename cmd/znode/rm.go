@@ -45,11 +45,11 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, goes with
 				return err
 			}
 			if dryRun {
-				victims, err := g.PreviewRemove(a.Paths(args), opts)
-				return printVictims(a, victims, ignoreMissing(force, err))
+				targets, err := g.PreviewRemove(a.Paths(args), opts)
+				return printDeletions(a, targets, ignoreMissing(force, err))
 			}
 			all, err := g.Remove(a.Paths(args), opts)
-			if !hasAnswer(err) {
+			if !hasResult(err) {
 				return err
 			}
 			return cmp.Or(a.Print(render.Silent{Value: all}), ignoreMissing(force, err))
@@ -73,12 +73,12 @@ func ignoreMissing(force bool, err error) error {
 }
 
 // printDeletions prints the znodes that a dry run would delete.
-func printVictims(a *cli.App, victims []ops.Entry, err error) error {
-	if !hasAnswer(err) || (err != nil && len(victims) == 0) {
+func printDeletions(a *cli.App, targets []ops.Entry, err error) error {
+	if !hasResult(err) || (err != nil && len(targets) == 0) {
 		return err
 	}
-	for i, v := range victims {
-		victims[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
+	for i, v := range targets {
+		targets[i] = ops.Entry{Path: v.Path, Name: ops.Base(v.Path)}
 	}
-	return cmp.Or(a.Print(listing(render.Rows(victims), listStyle{full: true})), err)
+	return cmp.Or(a.Print(listing(render.Rows(targets), listStyle{full: true})), err)
 }

@@ -42,18 +42,18 @@ func TestInterruptedRemovalSaysHowMuch(t *testing.T) {
 	interrupted := time.Now()
 	l.Signal(syscall.SIGINT)
 	free()
-	l.Ends(130)
+	l.ExpectExit(130)
 	waited := time.Since(interrupted)
 	gone := all - len(clustertest.Children(t, c, "/big"))
 	// zooctl waits a second for the deletions under way. After that it can name only those that were answered.
 	var least int
-	if _, err := fmt.Sscanf(l.Said(), "zooctl: rm /big: stopped after at least %d znodes were deleted\n", &least); err == nil {
-		if waited < time.Second || least > gone || !strings.Contains(l.Said(), "it may have been applied") {
-			t.Errorf("after %v, with %d znodes gone, it says %q", waited, gone, l.Said())
+	if _, err := fmt.Sscanf(l.OutputSoFar(), "zooctl: rm /big: stopped after at least %d znodes were deleted\n", &least); err == nil {
+		if waited < time.Second || least > gone || !strings.Contains(l.OutputSoFar(), "it may have been applied") {
+			t.Errorf("after %v, with %d znodes gone, it says %q", waited, gone, l.OutputSoFar())
 		}
 		return
 	}
-	if want := fmt.Sprintf("zooctl: rm /big: stopped after %d znodes were deleted\n", gone); l.Said() != want {
-		t.Errorf("it says %q, want %q", l.Said(), want)
+	if want := fmt.Sprintf("zooctl: rm /big: stopped after %d znodes were deleted\n", gone); l.OutputSoFar() != want {
+		t.Errorf("it says %q, want %q", l.OutputSoFar(), want)
 	}
 }

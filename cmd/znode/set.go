@@ -54,8 +54,8 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			now := status{Path: path, Stat: stat}
-			return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []status{now}))
+			now := statResult{Path: path, Stat: stat}
+			return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []statResult{now}))
 		},
 	}
 	v.Flag(cmd)

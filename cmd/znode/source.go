@@ -16,7 +16,7 @@ import (
 )
 
 // sourceConnString returns the command's connection string in the form recorded in mirrors and state files.
-func lineSource(ctx context.Context, a *cli.App) (string, error) {
+func sourceConnString(ctx context.Context, a *cli.App) (string, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
 		return "", err
@@ -37,7 +37,7 @@ func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 // warnOfReplacedDirectory warns if a copy will overwrite an export directory from a different ensemble or
 // chroot. If the copy overwrites a directory, it returns the source's connection string; otherwise it returns
 // "".
-func warnOfReplacedFolder(a *cli.App, from, to location.Side, overwrite bool) (source string, err error) {
+func warnOfReplacedDirectory(a *cli.App, from, to location.Side, overwrite bool) (source string, err error) {
 	if !overwrite || !from.Znode || !to.Local() {
 		return "", nil
 	}

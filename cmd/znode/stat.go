@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// status is the Stat of a znode in JSON and YAML.
-type status struct {
+// statResult is the Stat of a znode in JSON and YAML.
+type statResult struct {
 	Path string   `json:"path"`
 	Stat ops.Stat `json:"stat"`
 
@@ -35,8 +35,8 @@ Several znodes make a table. ` + adminHelp,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []status
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+				var all []statResult
 				var failures ops.Failures
 				if !owner {
 					ctx = lastRead(ctx, a, paths)
@@ -44,7 +44,7 @@ Several znodes make a table. ` + adminHelp,
 				for _, path := range paths {
 					stat, err := conn.Stat(ctx, path)
 					if err == nil {
-						all = append(all, status{Path: path, Stat: stat})
+						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err := failures.Add(err); err != nil {
 						return err
 					}
@@ -62,7 +62,7 @@ Several znodes make a table. ` + adminHelp,
 					}
 				}
 				if isList(a, args, paths) {
-					return cmp.Or(a.Print(stats(all, owner)), failures.OrNil())
+					return cmp.Or(a.Print(statsTable(all, owner)), failures.OrNil())
 				}
 				return a.Print(statRecord(all[0], owner))
 			})
@@ -75,7 +75,7 @@ Several znodes make a table. ` + adminHelp,
 	return cmd
 }
 
-func statRecord(s status, owner bool) render.View {
+func statRecord(s statResult, owner bool) render.View {
 	fields := statrecord.Of(s.Path, s.Stat).Fields
 	if owner {
 		fields = append(fields, render.Field{Name: "client", Value: cmp.Or(s.Client, "-")})
@@ -83,13 +83,13 @@ func statRecord(s status, owner bool) render.View {
 	return render.Record{Value: s, Fields: fields}
 }
 
-func stats(all []status, owner bool) render.View {
-	columns := []render.Column[status]{{Name: "path", Cell: func(s status) any { return s.Path }}}
+func statsTable(all []statResult, owner bool) render.View {
+	columns := []render.Column[statResult]{{Name: "path", Cell: func(s statResult) any { return s.Path }}}
 	for _, f := range statrecord.Fields {
-		columns = append(columns, render.Column[status]{Name: f.Name, Cell: func(s status) any { return f.Cell(&s.Stat) }})
+		columns = append(columns, render.Column[statResult]{Name: f.Name, Cell: func(s statResult) any { return f.Cell(&s.Stat) }})
 	}
 	if owner {
-		columns = append(columns, render.Column[status]{Name: "client", Cell: func(s status) any { return cmp.Or(s.Client, "-") }})
+		columns = append(columns, render.Column[statResult]{Name: "client", Cell: func(s statResult) any { return cmp.Or(s.Client, "-") }})
 	}
-	return render.Table[status]{Rows: render.Rows(all), Columns: columns}
+	return render.Table[statResult]{Rows: render.Rows(all), Columns: columns}
 }

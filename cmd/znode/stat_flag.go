@@ -22,14 +22,14 @@ func asksForStat(cmd *cobra.Command) bool {
 
 // statIfAsked prints the Stats if --stat is set and the format is text. It is for commands whose JSON output
 // already includes them.
-func statIfAsked(a *cli.App, cmd *cobra.Command, all []status) error {
+func statIfAsked(a *cli.App, cmd *cobra.Command, all []statResult) error {
 	if !asksForStat(cmd) || a.Output != "text" {
 		return nil
 	}
 	return showStats(a, all)
 }
 
-func showStats(a *cli.App, all []status) error {
+func showStats(a *cli.App, all []statResult) error {
 	if len(all) == 0 {
 		return nil
 	}
@@ -37,7 +37,7 @@ func showStats(a *cli.App, all []status) error {
 		fmt.Fprintln(a.Out)
 	}
 	if len(all) > 1 {
-		return a.Print(stats(all, false))
+		return a.Print(statsTable(all, false))
 	}
 	return a.Print(statRecord(all[0], false))
 }
@@ -55,14 +55,14 @@ func readStatIfAsked(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *
 	return showStats(a, all)
 }
 
-func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]status, error) {
-	var all []status
+func readStats(ctx context.Context, conn *ops.Conn, paths []string) ([]statResult, error) {
+	var all []statResult
 	for _, path := range paths {
 		stat, err := conn.Stat(ctx, path)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, status{Path: path, Stat: stat})
+		all = append(all, statResult{Path: path, Stat: stat})
 	}
 	return all, nil
 }

@@ -28,8 +28,8 @@ the same moment.`,
 		GroupID:     cli.GroupZnode,
 		Annotations: spec.Writes(spec.Pattern.OneOrMore(), spec.NamesNewZnodes),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
-				var all []status
+			return readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+				var all []statResult
 				var failures ops.Failures
 				for _, path := range paths {
 					stat, err := conn.Update(ctx, path, func(data []byte, _ ops.Stat) ([]byte, error) { return data, nil })
@@ -37,7 +37,7 @@ the same moment.`,
 						stat, err = createIfMissing(ctx, conn, path)
 					}
 					if err == nil {
-						all = append(all, status{Path: path, Stat: stat})
+						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
 						return err
 					}

@@ -63,7 +63,7 @@ JSON has the same shape, with whole values.`,
 				if root == nil || (len(root.Children) == 0 && err != nil) {
 					return err
 				}
-				if forPeople(a) {
+				if isHumanOutput(a) {
 					root.sortNaturally()
 				}
 				if hasColours(a) && !opts.Stat {
@@ -123,7 +123,7 @@ func newBranch(a *cli.App, v ops.Visit, opts treeOptions) *branch {
 		b.Name = v.Path // the root shows its full path
 	}
 	b.label = b.Name
-	if forPeople(a) {
+	if isHumanOutput(a) {
 		b.label = render.ReadableName(b.Name)
 	}
 	b.nameLength = len(b.label)
@@ -158,7 +158,7 @@ func (b *branch) readStyles(ctx context.Context, conn *ops.Conn) error {
 			leaves = append(leaves, queue[0])
 		}
 	}
-	if len(leaves) > maxMarked {
+	if len(leaves) > maxDecorated {
 		return nil
 	}
 	entries := make([]ops.Entry, len(leaves))

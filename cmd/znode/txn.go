@@ -22,8 +22,8 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// step is the result of one operation of a transaction in JSON and YAML.
-type step struct {
+// txnStep is the result of one operation of a transaction in JSON and YAML.
+type txnStep struct {
 	Line    int    `json:"line"`
 	Op      string `json:"op"`
 	Path    string `json:"path"`
@@ -84,7 +84,7 @@ comment. zooctl prints the paths that it creates, or names the line that failed.
 }
 
 // readTxn parses the operations of a transaction, with their positions in the input.
-func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []step, err error) {
+func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []txnStep, err error) {
 	text, err := plaintext.ReadAll(in, 4*maxValue) // a value may be four times as long with its escapes
 	if err == nil {
 		lines := plaintext.NewReader(bytes.NewReader(text))
@@ -97,7 +97,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 	line, err := shell.Words(string(text), func(line int, words []string) error {
 		op, err := parseStep(a, words)
 		txn = append(txn, op)
-		steps = append(steps, step{Line: line, Op: words[0], Path: op.Path + op.Create.Path})
+		steps = append(steps, txnStep{Line: line, Op: words[0], Path: op.Path + op.Create.Path})
 		return err
 	})
 	if err != nil {
@@ -172,8 +172,8 @@ func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 }
 
 // transactionView shows the created paths in text output, and all results in JSON and YAML.
-func transactionView(steps []step, results []wire.MultiResult) render.View {
-	var created []step
+func transactionView(steps []txnStep, results []wire.MultiResult) render.View {
+	var created []txnStep
 	for i, r := range results {
 		if i >= len(steps) {
 			break
@@ -188,7 +188,7 @@ func transactionView(steps []step, results []wire.MultiResult) render.View {
 			steps[i].Version = &r.Stat.Version
 		}
 	}
-	return render.Listed[step]{Value: steps, Table: render.Table[step]{
-		Rows: render.Rows(created), Columns: []render.Column[step]{{Name: "path", Cell: func(s step) any { return s.Path }}},
+	return render.Listed[txnStep]{Value: steps, Table: render.Table[txnStep]{
+		Rows: render.Rows(created), Columns: []render.Column[txnStep]{{Name: "path", Cell: func(s txnStep) any { return s.Path }}},
 	}}
 }

@@ -26,7 +26,7 @@ const (
 )
 
 // undoResult is the JSON and YAML output of undo.
-type restored struct {
+type undoResult struct {
 	ID      int    `json:"id"`
 	Command string `json:"command"`
 	Created int    `json:"created"`
@@ -71,7 +71,7 @@ Exit codes:
 }
 
 func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOptions) error {
-	if err := refuseEmpty(cmd, args); err != nil {
+	if err := rejectEmptyArgs(cmd, args); err != nil {
 		return err
 	}
 	g, err := a.OpenGate(cmd)
@@ -119,7 +119,7 @@ func undo(a *cli.App, cmd *cobra.Command, args []string, opts journal.UndoOption
 	if opts.Part != "" {
 		what += ", at " + opts.Part
 	}
-	r := restored{e.ID, e.Command, n["create"], n["change"], n["delete"]}
+	r := undoResult{e.ID, e.Command, n["create"], n["change"], n["delete"]}
 	return a.Print(render.Text{
 		Text:  fmt.Sprintf("undone: %s; created %d, changed %d, deleted %d", what, r.Created, r.Changed, r.Deleted),
 		Value: r,

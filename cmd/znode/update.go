@@ -70,7 +70,7 @@ and exits with 65.`,
 			if err != nil {
 				return err
 			}
-			return a.Print(render.Silent{Value: status{Path: path, Stat: stat}})
+			return a.Print(render.Silent{Value: statResult{Path: path, Stat: stat}})
 		},
 	}
 	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value: .a.b, .servers[0] or .\"a b\"; VALUE is JSON, or else a string; may be repeated")

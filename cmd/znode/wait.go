@@ -17,9 +17,9 @@ import (
 
 func newWait(a *cli.App) *cobra.Command {
 	var (
-		opts          watch.WaitOptions
-		value, re, kn string
-		above         int
+		opts                    watch.WaitOptions
+		value, re, childrenExpr string
+		above                   int
 	)
 	cmd := &cobra.Command{
 		Use:   "wait PATH… [-w TIME]",
@@ -34,11 +34,11 @@ until nothing matches. While a znode has the pattern as its very path, only that
 		Annotations: spec.Reads(spec.Pattern.OneOrMore()),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f := cmd.Flags()
-			if f.Changed("children") && strings.IndexAny(kn, "=!<>") != 0 {
-				return cli.UsageErrorf(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", kn)
+			if f.Changed("children") && strings.IndexAny(childrenExpr, "=!<>") != 0 {
+				return cli.UsageErrorf(cmd, "--children: %q is not a comparison such as '>=3', '=0' or '<10'", childrenExpr)
 			}
 			for _, c := range []struct{ flag, text string }{
-				{"value", "value=" + value}, {"value-re", "value~" + re}, {"children", "children" + kn}, {"version-gt", "version>" + strconv.Itoa(above)},
+				{"value", "value=" + value}, {"value-re", "value~" + re}, {"children", "children" + childrenExpr}, {"version-gt", "version>" + strconv.Itoa(above)},
 			} {
 				if !f.Changed(c.flag) {
 					continue
@@ -61,7 +61,7 @@ until nothing matches. While a znode has the pattern as its very path, only that
 	f.BoolVar(&opts.Gone, "gone", false, "it does not exist")
 	f.StringVar(&value, "value", "", "its value is exactly `TEXT`")
 	f.StringVar(&re, "value-re", "", "its value matches the regular expression `RE`")
-	f.StringVar(&kn, "children", "", "`EXPR`: its number of children is, for example, '>=3'")
+	f.StringVar(&childrenExpr, "children", "", "`EXPR`: its number of children is, for example, '>=3'")
 	f.IntVar(&above, "version-gt", 0, "its version is greater than `N`")
 	f.Var((*cli.Duration)(&opts.Stable), "stable", "the conditions hold for `TIME` without a break")
 	spec.WaitFlag(cmd)

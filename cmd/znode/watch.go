@@ -78,7 +78,7 @@ Exit codes:
 	}
 	f := cmd.Flags()
 	f.BoolVarP(&w.opts.Recursive, "recursive", "r", false, "watch the whole subtree; -R is the same")
-	spec.AlsoLetter(f, "recursive", "R")
+	spec.AliasShorthand(f, "recursive", "R")
 	f.BoolVar(&w.values, "values", false, "print the new value")
 	f.BoolVar(&w.diff, "diff", false, "print the difference to the old value")
 	f.BoolVar(&w.opts.Initial, "initial", false, "first report the existing znodes")
@@ -86,7 +86,7 @@ Exit codes:
 	f.IntVar(&w.limits.Count, "count", 0, "end after `N` changes")
 	f.StringVar(&w.until, "until", "", "`EXPR`: end after a change such as 'value=ready', 'path~/job-' or 'children>=3'; also event, version, size")
 	f.Var((*cli.Duration)(&w.limits.For), "for", "end after `TIME`")
-	spec.AlsoName(f, "for", "duration")
+	spec.AliasFlag(f, "for", "duration")
 	f.Var((*cli.Duration)(&w.opts.Pause), "debounce", "collect changes for `TIME` first; limits --settle")
 	f.Var((*cli.Duration)(&w.opts.Settle), "settle", "wait until nothing has changed for `TIME`")
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
@@ -164,7 +164,7 @@ func ignorePattern(a *cli.App, text string) (string, error) {
 	} else if text != "" {
 		text = a.Path(text)
 	}
-	_, err := pattern.Subtrees(text)
+	_, err := pattern.ParseSubtrees(text)
 	return text, err
 }
 
@@ -180,7 +180,7 @@ func (w *watchFlags) checkIgnored(a *cli.App) {
 	}
 	tally := selector.New(a.Notice)
 	for _, text := range w.opts.Ignore {
-		if p, err := pattern.Subtrees(text); err == nil && !slices.ContainsFunc(tops, p.Reaches) {
+		if p, err := pattern.ParseSubtrees(text); err == nil && !slices.ContainsFunc(tops, p.Reaches) {
 			tally.AddSubtrees("--ignore", text, "no znode")
 		}
 	}
@@ -189,7 +189,7 @@ func (w *watchFlags) checkIgnored(a *cli.App) {
 
 // classifyPaths separates the arguments into literal paths and globs. As in all commands, an argument is
 // literal if a znode with exactly that path exists.
-func (w *watchFlags) sortPatterns(ctx context.Context, dial watch.Dial) error {
+func (w *watchFlags) classifyPaths(ctx context.Context, dial watch.Dial) error {
 	var conn *ops.Conn
 	for _, path := range w.paths {
 		_, malformed := pattern.ParsePath(path)
@@ -223,7 +223,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 	defer stop()
 	dial := a.Keep(ctx, argv != nil).OpenForWatch
 	w.opts.OnMessage = a.Notice
-	source, err := lineSource(ctx, a)
+	source, err := sourceConnString(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -237,7 +237,7 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 			warnOfOtherSource(a, w.state, w.opts.State.Source, source)
 		}
 	}
-	if err := w.sortPatterns(ctx, dial); err != nil {
+	if err := w.classifyPaths(ctx, dial); err != nil {
 		return err
 	}
 	if until := w.limits.Until; until != nil {
@@ -260,23 +260,23 @@ func runWatch(a *cli.App, cmd *cobra.Command, w watchFlags, argv []string) error
 		})
 	}
 	if argv == nil {
-		return w.timeoutOr(cmd, a.Print(changes(a, w.each(changed.Batches(ctx)), w.values)))
+		return w.wrapTimeout(cmd, a.Print(changesView(a, w.each(changed.Batches(ctx)), w.values)))
 	}
 	t, err := a.Target(ctx)
 	if err != nil {
 		return err
 	}
 	w.react.OnMessage = a.Notice
-	w.react.Command = reaction(a, t, argv, w.diff)
+	w.react.Command = commandForEvents(a, t, argv, w.diff)
 	code, err := changed.Run(ctx, w.react.Options)
 	if err != nil {
-		return w.timeoutOr(cmd, err)
+		return w.wrapTimeout(cmd, err)
 	}
 	return cli.Exit(code)
 }
 
 // wrapTimeout adds the command name and path to err if the watch timed out.
-func (w *watchFlags) timeoutOr(cmd *cobra.Command, err error) error {
+func (w *watchFlags) wrapTimeout(cmd *cobra.Command, err error) error {
 	if errors.Is(err, watch.ErrNotYet) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: w.paths[0], Err: err}
 	}

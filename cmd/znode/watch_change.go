@@ -71,8 +71,8 @@ func (c change) remark() string {
 	return ""
 }
 
-// changes returns the view of a stream of events.
-func changes(a *cli.App, events func(func(change, error) bool), values bool) render.View {
+// changesView returns the view of a stream of events.
+func changesView(a *cli.App, events func(func(change, error) bool), values bool) render.View {
 	optional := func(label string, n *int32) any {
 		if n == nil {
 			return ""

@@ -13,12 +13,12 @@ import (
 
 // commandForEvents returns a function that builds the child command for a batch of events. The child receives
 // the events on stdin and in environment variables.
-func reaction(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
+func commandForEvents(a *cli.App, t *cli.Target, argv []string, diff bool) func([]watch.Event) runner.Command {
 	return func(events []watch.Event) runner.Command {
 		run := a.ChildCommand(t, argv)
 		run.SuspendSignals = nil // a signal that terminates the child also stops the watch
 		run.Stdin = &eventLines{events: events, diff: diff}
-		run.Env = append(run.Env, variables(events)...)
+		run.Env = append(run.Env, eventEnv(events)...)
 		return run
 	}
 }
@@ -43,7 +43,7 @@ func (l *eventLines) Read(p []byte) (int, error) {
 }
 
 // eventEnv returns the environment variables that describe a batch of events.
-func variables(events []watch.Event) []string {
+func eventEnv(events []watch.Event) []string {
 	if len(events) == 0 {
 		return nil
 	}

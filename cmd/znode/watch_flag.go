@@ -59,7 +59,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 		if !asked {
 			return answer(cmd, args)
 		}
-		err := read(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
+		err := readPaths(a, cmd, args, func(ctx context.Context, conn *ops.Conn, paths []string) error {
 			var failures ops.Failures
 			for _, path := range paths {
 				all, err := keys(ctx, conn, path)
@@ -74,7 +74,7 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 			}
 			return failures.OrNil()
 		})
-		if !hasAnswer(err) {
+		if !hasResult(err) {
 			return err
 		}
 		return cmp.Or(answer(cmd, args), err)

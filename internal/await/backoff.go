@@ -7,8 +7,8 @@ import (
 
 // Bounds of the backoff delay, before jitter.
 const (
-	FirstPause = 20 * time.Millisecond
-	LastPause  = 400 * time.Millisecond
+	MinBackoff = 20 * time.Millisecond
+	MaxBackoff = 400 * time.Millisecond
 )
 
 // resetAfter is the time without a failure after which the delay returns to MinBackoff.
@@ -26,7 +26,7 @@ func (p *Backoff) Next() time.Duration {
 	if time.Since(p.at) > resetAfter {
 		p.last = 0
 	}
-	p.last = min(max(2*p.last, FirstPause), LastPause)
+	p.last = min(max(2*p.last, MinBackoff), MaxBackoff)
 	p.at = time.Now()
 	return Jitter(p.last)
 }

@@ -28,5 +28,5 @@ func (cfg *Config) removeChroot(r *traffic.Request, field func(*traffic.Step) *s
 	}
 }
 
-func askedPath(s *traffic.Step) *string   { return &s.Path }
-func createdPath(s *traffic.Step) *string { return &s.Created }
+func requestedPath(s *traffic.Step) *string { return &s.Path }
+func createdPath(s *traffic.Step) *string   { return &s.Created }

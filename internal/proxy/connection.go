@@ -20,24 +20,24 @@ type connection struct {
 
 	session  atomic.Int64
 	expiring atomic.Bool // the proxy has sent closeSession on the client's behalf
-	ending   atomic.Bool // a fault closes the connection at the reply to an earlier request
+	closing  atomic.Bool // a fault closes the connection at the reply to an earlier request
 
-	spoke   bool  // the client has sent a frame; written by Request, read by End
-	garbled error // error from decoding a request; written by Request, read by End
-	mayEnd  bool  // the reply to the last request decides whether a fault closes the connection; used only by Request
-	heard   bool  // the server has sent a frame; written by Reply, read by End
-	over    bool  // the session was reported as closed or expired; written by Reply, read by End
+	sawRequest   bool  // the client has sent a frame; written by Request, read by End
+	decodeErr    error // error from decoding a request; written by Request, read by End
+	mayClose     bool  // the reply to the last request decides whether a fault closes the connection; used only by Request
+	sawReply     bool  // the server has sent a frame; written by Reply, read by End
+	sessionEnded bool  // the session was reported as closed or expired; written by Reply, read by End
 }
 
 // call is a request in flight.
 type call struct {
 	*traffic.Request
 
-	began          time.Time
-	choice         fault.Choice
-	rule           *fault.Rule   // the fault rule applied to the request, or nil
-	effective      *fault.Active // the rule to mark as having taken effect when the call is reported, or nil
-	followsServers bool
+	began        time.Time
+	choice       fault.Choice
+	rule         *fault.Rule   // the fault rule applied to the request, or nil
+	effective    *fault.Active // the rule to mark as having taken effect when the call is reported, or nil
+	tracksConfig bool
 }
 
 func (c *connection) origin() traffic.Origin {
@@ -49,7 +49,7 @@ func (c *connection) decoder() traffic.Decoder {
 }
 
 func (c *connection) Word(word string) (text string, answered bool) {
-	refused := c.proxy.cfg.ReadOnly && !isReadingWord(word)
+	refused := c.proxy.cfg.ReadOnly && !isReadOnlyWord(word)
 	c.proxy.cfg.Observe(&traffic.Word{Origin: c.origin(), Word: word, Refused: refused})
 	return word + " is not executed because it is not in the whitelist of a read-only proxy.\n", refused
 }
@@ -57,17 +57,17 @@ func (c *connection) Word(word string) (text string, answered bool) {
 func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 	request, err := c.decode(frame)
 	if err != nil {
-		c.garbled = &relay.FrameError{Err: err}
+		c.decodeErr = &relay.FrameError{Err: err}
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	request.Origin, request.Sent = c.origin(), frame.Size
-	k := &call{Request: request, began: request.Time, followsServers: followsServers(request)}
-	c.proxy.cfg.removeChroot(request, askedPath)
-	if c.mayEnd {
+	k := &call{Request: request, began: request.Time, tracksConfig: tracksConfig(request)}
+	c.proxy.cfg.removeChroot(request, requestedPath)
+	if c.mayClose {
 		c.deliverEarlierReplies(&frame)
-		c.mayEnd = false
+		c.mayClose = false
 	}
-	if c.ending.Load() { // drop later requests, or timing would decide which reach the server and the rules
+	if c.closing.Load() { // drop later requests, or timing would decide which reach the server and the rules
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
@@ -81,18 +81,18 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 		return relay.Fate{Answer: &relay.Answer{Code: wire.CodeNotReadOnly}}, k
 	}
 	k.choice = c.proxy.cfg.Faults.Choose(request)
-	c.mayEnd = k.choice.AwaitsReply()
+	c.mayClose = k.choice.AwaitsReply()
 	if k.choice.Active == nil {
 		return relay.Fate{}, k
 	}
 	k.rule, k.effective = k.choice.Active.Rule, k.choice.Active
 	request.Fault = k.rule.Text
-	return c.disturbRequest(&frame, k), k
+	return c.injectOnRequest(&frame, k), k
 }
 
 func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
-	first := !c.spoke
-	c.spoke = true
+	first := !c.sawRequest
+	c.sawRequest = true
 	if first {
 		var hello wire.ConnectRequest
 		d := wire.NewDecoder(frame.Body)
@@ -107,8 +107,8 @@ func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
 }
 
 func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
-	if !c.heard {
-		c.heard = true
+	if !c.sawReply {
+		c.sawReply = true
 		c.server.hangsUp.Store(false)
 	}
 	if k == nil {
@@ -116,14 +116,14 @@ func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
 	}
 	action := relay.Pass
 	if k.rule != nil {
-		action = c.disturbReply(frame, k)
+		action = c.injectOnReply(frame, k)
 	}
 	if k.rule != nil && k.rule.Action == fault.Expire { // this is the reply to closeSession
 		c.reportLost(k)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
 	}
-	if k.followsServers {
+	if k.tracksConfig {
 		c.proxy.replaceClientAddresses(frame)
 	}
 	k.Answered, k.Lost, k.Received = true, action != relay.Pass, frame.Size
@@ -134,7 +134,7 @@ func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
 	c.decoder().Reply(k.Request, frame.ReplyHeader, frame.Body)
 	c.proxy.cfg.removeChroot(k.Request, createdPath)
 	if action == relay.Pass && k.choice.AwaitsReply() {
-		action = c.judgeReplyToWrite(k)
+		action = c.injectOnWriteReply(k)
 	}
 	c.report(k)
 	if k.Op == wire.OpCloseSession && k.Code == wire.CodeOK {
@@ -161,12 +161,12 @@ func (c *connection) End(cause error, unanswered []*call) {
 	for _, k := range unanswered {
 		c.reportLost(k)
 	}
-	if c.garbled != nil {
-		cause = c.garbled
+	if c.decodeErr != nil {
+		cause = c.decodeErr
 	}
 	_, badFrame := errors.AsType[*relay.FrameError](cause)
 	_, noServer := errors.AsType[*relay.DialError](cause)
-	if c.spoke && !c.heard && errors.Is(cause, relay.ErrServerClosed) {
+	if c.sawRequest && !c.sawReply && errors.Is(cause, relay.ErrServerClosed) {
 		c.server.hangsUp.Store(true)
 	}
 	switch {
@@ -179,7 +179,7 @@ func (c *connection) End(cause error, unanswered []*call) {
 	case noServer:
 		c.proxy.cfg.Problem("the proxy cannot reach " + cause.Error())
 	}
-	if badFrame || noServer || (c.spoke && !c.over) {
+	if badFrame || noServer || (c.sawRequest && !c.sessionEnded) {
 		reason := cause.Error()
 		if time.Now().Before(c.proxy.silencedUntil(c.session.Load())) {
 			reason += "; requests that came during the silence were not read"
@@ -225,7 +225,7 @@ func (c *connection) reportConnect(frame *relay.Reply, k *call) {
 }
 
 func (c *connection) reportEndOfSession(state traffic.State, reason string) {
-	c.over = true
+	c.sessionEnded = true
 	c.reportChange(traffic.SessionChange{State: state, Reason: reason})
 }
 

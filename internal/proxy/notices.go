@@ -49,7 +49,7 @@ func (n *Notices) AddSlowTrace() {
 
 // AddTruncatedTrace queues a notice that the end of the trace is missing. It is exempt from the limit and
 // must be called at most once.
-func (n *Notices) AddCutTrace(events int64) {
+func (n *Notices) AddTruncatedTrace(events int64) {
 	n.queue <- fmt.Sprintf("the trace is incomplete: the last %d events were not read", events)
 }
 

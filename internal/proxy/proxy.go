@@ -19,8 +19,8 @@ import (
 // requestOverhead is the number of bytes by which a request may exceed the maximum value size.
 const requestOverhead = 1 << 20
 
-// replyPatience bounds the wait for the outstanding replies of a server that hangs.
-const replyPatience = 20 * time.Second
+// replyTimeout bounds the wait for the outstanding replies of a server that hangs.
+const replyTimeout = 20 * time.Second
 
 // Config describes a proxy.
 type Config struct {
@@ -45,7 +45,7 @@ type Proxy struct {
 	relays      []*relay.Relay
 	connections atomic.Int64
 
-	forFollowers []string // indexed by server; see advertisedAddresses
+	advertised []string // indexed by server; see advertisedAddresses
 
 	mu       sync.Mutex
 	silenced map[int64]time.Time // end of the silence fault, by session ID
@@ -53,12 +53,12 @@ type Proxy struct {
 
 // Start serves each server on the listener with the same index.
 func Start(listeners []net.Listener, cfg Config) *Proxy {
-	p := &Proxy{cfg: cfg, silenced: make(map[int64]time.Time), forFollowers: addressesForFollowers(listeners, cfg.Chroot)}
+	p := &Proxy{cfg: cfg, silenced: make(map[int64]time.Time), advertised: advertisedAddresses(listeners, cfg.Chroot)}
 	for i, address := range cfg.Servers {
 		server := &upstream{address: address}
 		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*call]{
 			MaxRequest: cfg.MaxBuffer + requestOverhead,
-			Linger:     replyPatience, // trace the last reply even if the client disconnects without waiting for it
+			Linger:     replyTimeout, // trace the last reply even if the client disconnects without waiting for it
 			Dial:       func(ctx context.Context) (net.Conn, error) { return server.dial(ctx, &cfg) },
 			Accept: func(link *relay.Link) relay.Handler[*call] {
 				return &connection{proxy: p, link: link, server: server, number: p.connections.Add(1)}

@@ -11,9 +11,9 @@ func mayWrite(r *traffic.Request) bool {
 	return r.Opaque || r.Writes()
 }
 
-// isReadingWord reports whether a four-letter word is known to change nothing. Others reset statistics or, on
+// isReadOnlyWord reports whether a four-letter word is known to change nothing. Others reset statistics or, on
 // ClickHouse Keeper, move the leadership.
-func isReadingWord(word string) bool {
+func isReadOnlyWord(word string) bool {
 	return slices.Contains([]string{
 		"conf", "cons", "dirs", "dump", "envi", "gtmk", "hash", "isro", "lgif", "mntr", "ruok", "srvr", "stat", "wchc", "wchp", "wchs",
 	}, word)

@@ -14,10 +14,10 @@ import (
 )
 
 // rolePollInterval is how often the servers' roles are polled.
-const lookEvery = 50 * time.Millisecond
+const rolePollInterval = 50 * time.Millisecond
 
 // finalPollTimeout limits the last poll, at the end of a run.
-const lastLook = 2 * time.Second
+const finalPollTimeout = 2 * time.Second
 
 // Event records the start or end of a fault, or a leader election.
 type Event struct {
@@ -53,11 +53,11 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 		r.leaders[n.ID] = n.State == "leader"
 	}
 	first := make(chan struct{})
-	inForce := sync.OnceFunc(func() { close(first) })
+	onInjected := sync.OnceFunc(func() { close(first) })
 	r.wg.Go(func() { // runs until ctx is done or a round fails
-		defer inForce()
+		defer onInjected()
 		for round := range schedule {
-			if err := r.play(ctx, round, inForce); err != nil {
+			if err := r.play(ctx, round, onInjected); err != nil {
 				if ctx.Err() == nil {
 					r.report.Err = err
 				}
@@ -66,7 +66,7 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 		}
 	})
 	r.wg.Go(func() {
-		for await.Pause(ctx, lookEvery) {
+		for await.Pause(ctx, rolePollInterval) {
 			r.recordLeaders(ctx)
 		}
 	})
@@ -78,29 +78,29 @@ func Start(ctx context.Context, c *localcluster.Cluster, status localcluster.Sta
 func (r *Run) Stop() Report {
 	r.cancel()
 	r.wg.Wait()
-	ctx, cancel := context.WithTimeout(context.Background(), lastLook)
+	ctx, cancel := context.WithTimeout(context.Background(), finalPollTimeout)
 	defer cancel()
 	r.recordLeaders(ctx) // the last election may be the one that matters
 	return r.report
 }
 
 // play runs one round. It returns an error if ctx is done.
-func (r *Run) play(ctx context.Context, round Round, inForce func()) error {
+func (r *Run) play(ctx context.Context, round Round, onInjected func()) error {
 	roles, err := r.awaitRoles(ctx)
 	if err != nil {
 		return err
 	}
 	for _, f := range round.Faults {
-		aimed := f
-		aimed.Servers = nil
+		resolved := f
+		resolved.Servers = nil
 		for _, role := range f.Servers {
-			aimed.Servers = append(aimed.Servers, roles[role])
+			resolved.Servers = append(resolved.Servers, roles[role])
 		}
-		r.recordEvent(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(aimed.Servers, ", ")), &r.report.Faults)
-		if _, err := Inject(ctx, r.cluster, aimed); err != nil {
+		r.recordEvent(fmt.Sprintf("%v for %v (server %s)", f, f.Lasts, strings.Join(resolved.Servers, ", ")), &r.report.Faults)
+		if _, err := Inject(ctx, r.cluster, resolved); err != nil {
 			return fmt.Errorf("%v: %w", f, err)
 		}
-		inForce()
+		onInjected()
 		if !await.Pause(ctx, f.Lasts) {
 			return ctx.Err()
 		}
@@ -125,7 +125,7 @@ func (r *Run) awaitRoles(ctx context.Context) (map[string]string, error) {
 		if roles := rolesOf(status); roles != nil {
 			return roles, nil
 		}
-		if !await.Pause(ctx, lookEvery) {
+		if !await.Pause(ctx, rolePollInterval) {
 			return nil, ctx.Err()
 		}
 	}

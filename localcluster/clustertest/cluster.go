@@ -47,22 +47,22 @@ func Cluster(t testing.TB, n int) (cluster *localcluster.Cluster, servers string
 
 // idleEnsembles is a pool of unused running ensembles, keyed by size. They are reused because a Java ensemble
 // takes seconds to start, and they exit with this process.
-var idle struct {
+var idleEnsembles struct {
 	mu  sync.Mutex
 	all map[int][]string
 }
 
 // borrowEnsemble takes an ensemble from the pool, or starts one, and deletes all znodes except /zookeeper.
 // The ensemble returns to the pool when the test finishes.
-func shared(t testing.TB, n int) (servers string) {
+func borrowEnsemble(t testing.TB, n int) (servers string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
-	idle.mu.Lock()
-	if all := idle.all[n]; len(all) > 0 {
-		servers, idle.all[n] = all[len(all)-1], all[:len(all)-1]
+	idleEnsembles.mu.Lock()
+	if all := idleEnsembles.all[n]; len(all) > 0 {
+		servers, idleEnsembles.all[n] = all[len(all)-1], all[:len(all)-1]
 	}
-	idle.mu.Unlock()
+	idleEnsembles.mu.Unlock()
 	if servers == "" {
 		_, status, err := localcluster.Temporary(ctx, spec(n))
 		if err != nil {
@@ -71,12 +71,12 @@ func shared(t testing.TB, n int) (servers string) {
 		servers = strings.Join(status.Servers, ",")
 	}
 	t.Cleanup(func() {
-		idle.mu.Lock()
-		defer idle.mu.Unlock()
-		if idle.all == nil {
-			idle.all = make(map[int][]string)
+		idleEnsembles.mu.Lock()
+		defer idleEnsembles.mu.Unlock()
+		if idleEnsembles.all == nil {
+			idleEnsembles.all = make(map[int][]string)
 		}
-		idle.all[n] = append(idle.all[n], servers)
+		idleEnsembles.all[n] = append(idleEnsembles.all[n], servers)
 	})
 	c, err := ops.Dial(ctx, ops.Config{Servers: strings.Split(servers, ","), ConnectTimeout: Patience})
 	if err != nil {

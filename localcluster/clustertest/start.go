@@ -42,7 +42,7 @@ import (
 func Start(t testing.TB, n int) string {
 	t.Helper()
 	if Engine() != "embedded" {
-		return shared(t, n)
+		return borrowEnsemble(t, n)
 	}
 	return Embedded(t, n, func(*server.Config) {})
 }
@@ -55,13 +55,13 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 		t.Fatal(err)
 	}
 	var (
-		peers          []server.Peer
-		clients, inner []net.Listener
-		addrs          []string
+		peers                  []server.Peer
+		clients, peerListeners []net.Listener
+		addrs                  []string
 	)
 	for id := range uint64(n) {
 		c, p := listen(t), listen(t)
-		clients, inner = append(clients, c), append(inner, p)
+		clients, peerListeners = append(clients, c), append(peerListeners, p)
 		addrs = append(addrs, c.Addr().String())
 		peers = append(peers, server.Peer{ID: id + 1, Addr: p.Addr().String()})
 	}
@@ -74,7 +74,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	t.Cleanup(func() { _ = remove() }) // runs after the servers have stopped; on failure, the next TempDir call removes the directory
 	for i := range n {
 		cfg := server.Config{
-			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: inner[i], Secret: secret,
+			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: peerListeners[i], Secret: secret,
 			PeerTick: sharedProcessTick,
 		}
 		configure(&cfg)
@@ -90,8 +90,8 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	}
 	for _, a := range addrs {
 		Until(t, a+" serves", func() bool {
-			says, err := wiretest.Word(a, "srvr")
-			return err == nil && strings.Contains(says, "Zookeeper version")
+			reply, err := wiretest.Word(a, "srvr")
+			return err == nil && strings.Contains(reply, "Zookeeper version")
 		})
 	}
 	return strings.Join(addrs, ",")

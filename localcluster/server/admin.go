@@ -26,22 +26,22 @@ const DefaultAdminInterval = 5 * time.Minute
 
 // Limits for a client of the AdminServer.
 const (
-	adminHeader  = 10 * time.Second // for reading a request header
-	adminIdle    = 30 * time.Second // between requests, and between parts of a body; as in Apache ZooKeeper
-	adminHeaders = 8 << 10          // bytes
-	adminEnd     = time.Second      // for in-flight requests when the server stops
+	adminHeaderTimeout = 10 * time.Second // for reading a request header
+	adminIdleTimeout   = 30 * time.Second // between requests, and between parts of a body; as in Apache ZooKeeper
+	adminMaxHeaderSize = 8 << 10          // bytes
+	adminGracePeriod   = time.Second      // for in-flight requests when the server stops
 )
 
 // admin answers the requests to /commands, like the AdminServer of Apache ZooKeeper 3.9.
 type admin struct {
-	s                *Server
-	snapshot, mayPut limiter // rate limits of the commands snapshot and restore
+	s                               *Server
+	snapshotLimiter, restoreLimiter limiter // rate limits of the commands snapshot and restore
 }
 
 // webServer returns an HTTP server for h that applies the limits above.
 func (s *Server) webServer(h http.Handler) *http.Server {
 	return &http.Server{
-		Handler: h, ReadHeaderTimeout: adminHeader, ReadTimeout: adminIdle, WriteTimeout: adminIdle, IdleTimeout: adminIdle, MaxHeaderBytes: adminHeaders,
+		Handler: h, ReadHeaderTimeout: adminHeaderTimeout, ReadTimeout: adminIdleTimeout, WriteTimeout: adminIdleTimeout, IdleTimeout: adminIdleTimeout, MaxHeaderBytes: adminMaxHeaderSize,
 		ErrorLog: log.New(logWriter(s.cfg.logf), "", 0),
 	}
 }
@@ -74,14 +74,14 @@ func (s *Server) serveWeb() {
 			_ = os.Remove(name) // left by a server that was killed
 		}
 	}
-	add(s.cfg.Admin, &admin{s: s, snapshot: limiter{every: s.cfg.AdminInterval}, mayPut: limiter{every: s.cfg.AdminInterval}})
+	add(s.cfg.Admin, &admin{s: s, snapshotLimiter: limiter{every: s.cfg.AdminInterval}, restoreLimiter: limiter{every: s.cfg.AdminInterval}})
 	registry := metrics.NewRegistry(s.samples)
 	add(s.cfg.Metrics, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { serveMetrics(registry, w, r) }))
 }
 
 // stopWeb stops the HTTP servers and gives in-flight requests adminGracePeriod to finish.
 func (s *Server) stopWeb() {
-	ctx, cancel := context.WithTimeout(context.Background(), adminEnd)
+	ctx, cancel := context.WithTimeout(context.Background(), adminGracePeriod)
 	defer cancel()
 	for _, srv := range s.web {
 		if srv.Shutdown(ctx) != nil {
@@ -159,19 +159,19 @@ func (a *admin) index(w http.ResponseWriter) {
 func (a *admin) run(name string, w http.ResponseWriter, r *http.Request) response {
 	c, ok := commandNamed(name)
 	if !ok {
-		return failed(name, http.StatusOK, "Unknown command: "+name)
+		return errorResponse(name, http.StatusOK, "Unknown command: "+name)
 	}
 	if c.serving && !a.s.servesData() {
-		return failed(name, http.StatusOK, notServing)
+		return errorResponse(name, http.StatusOK, notServing)
 	}
 	if c.auth {
 		if status, why := a.authorize(r); status != http.StatusOK {
-			return failed(name, status, why)
+			return errorResponse(name, status, why)
 		}
 	}
 	if posted := r.Method == http.MethodPost; posted != (c.post != nil) {
 		allow := map[bool]string{true: "POST", false: "GET, HEAD"}[c.post != nil]
-		res := failed(c.names[0], http.StatusMethodNotAllowed, "This command is for "+allow)
+		res := errorResponse(c.names[0], http.StatusMethodNotAllowed, "This command is for "+allow)
 		res.header = map[string]string{"Allow": allow}
 		return res
 	}
@@ -181,20 +181,20 @@ func (a *admin) run(name string, w http.ResponseWriter, r *http.Request) respons
 	} else {
 		res = c.get(a, r)
 	}
-	res.fields = finish(res.fields, c.names[0])
+	res.fields = addCommonFields(res.fields, c.names[0])
 	return res
 }
 
-// failed returns the answer to a command that did not run.
-func failed(name string, status int, why string) response {
+// errorResponse returns the answer to a command that did not run.
+func errorResponse(name string, status int, why string) response {
 	return response{status: status, fields: object{{"command", name}, {"error", why}}}
 }
 
-// finish adds the fields that every answer has: the name of the command, and the error.
-func finish(fields object, name string) object {
-	fields = append(fields, figure{"command", name})
-	if !slices.ContainsFunc(fields, func(f figure) bool { return f.key == "error" }) {
-		fields = append(fields, figure{"error", nil})
+// addCommonFields adds the fields that every answer has: the name of the command, and the error.
+func addCommonFields(fields object, name string) object {
+	fields = append(fields, keyValue{"command", name})
+	if !slices.ContainsFunc(fields, func(f keyValue) bool { return f.key == "error" }) {
+		fields = append(fields, keyValue{"error", nil})
 	}
 	return fields
 }
@@ -230,7 +230,7 @@ type deadlineWriter struct {
 }
 
 func (p deadlineWriter) Write(b []byte) (int, error) {
-	if err := p.ctrl.SetWriteDeadline(time.Now().Add(adminIdle)); err != nil {
+	if err := p.ctrl.SetWriteDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
 		return 0, err
 	}
 	return p.w.Write(b)

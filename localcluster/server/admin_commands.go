@@ -82,7 +82,7 @@ func (s *Server) adminConnections(brief bool) object {
 	plain, secure := list{}, list{}
 	for _, c := range s.oldestFirst() {
 		o := object{
-			{"remote_socket_address", c.nc.RemoteAddr().String()}, {"interest_ops", c.interest(nil)}, {"outstanding_requests", c.waiting()},
+			{"remote_socket_address", c.nc.RemoteAddr().String()}, {"interest_ops", c.interestOps(nil)}, {"outstanding_requests", c.queueLen()},
 			{"packets_received", c.received.Load()}, {"packets_sent", c.sent.Load()},
 		}
 		if x := c.currentStats(); !brief {
@@ -116,7 +116,7 @@ func (s *Server) adminDump() object {
 func byKey[K int64 | string, V any](m map[K][]V) object {
 	o := make(object, 0, len(m))
 	for _, k := range sortedKeys(m) {
-		o = append(o, figure{fmt.Sprint(k), listOf(m[k])})
+		o = append(o, keyValue{fmt.Sprint(k), listOf(m[k])})
 	}
 	return o
 }
@@ -124,7 +124,7 @@ func byKey[K int64 | string, V any](m map[K][]V) object {
 func (s *Server) adminEnvironment() object {
 	var o object
 	for _, p := range s.environment() {
-		o = append(o, figure{p.key, p.value})
+		o = append(o, keyValue{p.key, p.value})
 	}
 	return o
 }

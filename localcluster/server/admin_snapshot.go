@@ -20,11 +20,11 @@ import (
 // snapshotPattern is the name pattern for the temporary file that holds a snapshot during a download.
 const snapshotPattern = "admin-snapshot-*.tmp"
 
-// maxRestore limits the size of a restored snapshot in bytes. The snapshot becomes one entry of the log.
-const maxRestore = 60 << 20
+// maxRestoreSize limits the size of a restored snapshot in bytes. The snapshot becomes one entry of the log.
+const maxRestoreSize = 60 << 20
 
-// restoreTime limits the wait until a restored snapshot is applied.
-const restoreTime = 30 * time.Second
+// restoreTimeout limits the wait until a restored snapshot is applied.
+const restoreTimeout = 30 * time.Second
 
 // limiter is a rate limiter that allows one request per interval, as in Apache ZooKeeper.
 type limiter struct {
@@ -51,12 +51,12 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 	if a.s.cfg.NoSnapshot {
 		return response{status: http.StatusServiceUnavailable}
 	}
-	if !a.snapshot.allow(time.Now()) {
+	if !a.snapshotLimiter.allow(time.Now()) {
 		a.s.stats.snapshotLimited.Add(1)
 		return response{status: http.StatusTooManyRequests}
 	}
 	write, zxid := a.s.snapshot(false)
-	f, size, err := keepSnapshot(a.s.cfg.DataDir, write)
+	f, size, err := writeTempSnapshot(a.s.cfg.DataDir, write)
 	if err != nil {
 		a.s.stats.snapshotErrors.Add(1)
 		a.s.cfg.logf("admin: snapshot: %v", err)
@@ -64,7 +64,7 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 	}
 	res := response{header: map[string]string{"last_zxid": fmt.Sprintf("0x%x", uint64(zxid)), "snapshot_size": strconv.FormatInt(size, 10)}}
 	if q := r.URL.Query(); r.Method == http.MethodHead || (q.Has("streaming") && !strings.EqualFold(q.Get("streaming"), "true")) {
-		if err := drop(f); err != nil {
+		if err := closeAndRemove(f); err != nil {
 			a.s.cfg.logf("admin: snapshot: %v", err)
 		}
 		return res
@@ -72,13 +72,13 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 	res.header["Content-Length"] = strconv.FormatInt(size, 10)
 	res.stream = func(w io.Writer) error {
 		_, err := io.CopyBuffer(w, struct{ io.Reader }{f}, make([]byte, 64<<10))
-		return errors.Join(err, drop(f))
+		return errors.Join(err, closeAndRemove(f))
 	}
 	return res
 }
 
-// keepSnapshot writes a snapshot to a temporary file and returns it, positioned at the start.
-func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, error) {
+// writeTempSnapshot writes a snapshot to a temporary file and returns it, positioned at the start.
+func writeTempSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, error) {
 	f, err := os.CreateTemp(dir, snapshotPattern)
 	if err != nil {
 		_ = write(failingWriter{err}) // releases the snapshot
@@ -96,7 +96,7 @@ func keepSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, err
 		_, err = f.Seek(0, io.SeekStart)
 	}
 	if err != nil {
-		return nil, 0, errors.Join(err, drop(f))
+		return nil, 0, errors.Join(err, closeAndRemove(f))
 	}
 	return f, size, nil
 }
@@ -106,7 +106,7 @@ type failingWriter struct{ err error }
 
 func (f failingWriter) Write([]byte) (int, error) { return 0, f.err }
 
-func drop(f *os.File) error { return errors.Join(f.Close(), os.RemoveAll(f.Name())) }
+func closeAndRemove(f *os.File) error { return errors.Join(f.Close(), os.RemoveAll(f.Name())) }
 
 // restore replaces the tree on every server of the ensemble, because the snapshot goes through the log like a
 // write. (Apache ZooKeeper only changes the server that receives the command.) All connections are closed. A
@@ -115,12 +115,12 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 	if a.s.cfg.NoRestore {
 		return response{status: http.StatusServiceUnavailable}
 	}
-	if !a.mayPut.allow(time.Now()) {
+	if !a.restoreLimiter.allow(time.Now()) {
 		a.s.stats.restoreLimited.Add(1)
 		return response{status: http.StatusTooManyRequests}
 	}
 	began := time.Now()
-	zxid, err := a.putBack(w, r)
+	zxid, err := a.restoreFromRequest(w, r)
 	if err != nil {
 		a.s.stats.restoreErrors.Add(1)
 		a.s.cfg.logf("admin: restore: %v", err)
@@ -135,15 +135,15 @@ func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 }
 
 // restoreFromRequest reads a snapshot from the request body, validates it, and restores it on all servers.
-func (a *admin) putBack(w http.ResponseWriter, r *http.Request) (int64, error) {
-	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestore), http.NewResponseController(w)})
+func (a *admin) restoreFromRequest(w http.ResponseWriter, r *http.Request) (int64, error) {
+	body, err := io.ReadAll(deadlineReader{http.MaxBytesReader(w, r.Body, maxRestoreSize), http.NewResponseController(w)})
 	if err != nil {
 		return 0, err
 	}
 	if _, err := loadWhole(body); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), restoreTime)
+	ctx, cancel := context.WithTimeout(r.Context(), restoreTimeout)
 	defer cancel()
 	return a.s.restoreAll(ctx, body)
 }
@@ -155,7 +155,7 @@ type deadlineReader struct {
 }
 
 func (p deadlineReader) Read(b []byte) (int, error) {
-	if err := p.ctrl.SetReadDeadline(time.Now().Add(adminIdle)); err != nil {
+	if err := p.ctrl.SetReadDeadline(time.Now().Add(adminIdleTimeout)); err != nil {
 		return 0, err
 	}
 	return p.r.Read(b)

@@ -28,13 +28,13 @@ func (s *Server) adminStats() object {
 		{"client_response", replies},
 	}
 	if s.mode(st) == "leader" {
-		o = append(o, figure{"proposal_stats", sizesOf(s.stats.proposals.bounds())})
+		o = append(o, keyValue{"proposal_stats", sizesOf(s.stats.proposals.load())})
 	}
-	return append(o, figure{"node_count", nodes})
+	return append(o, keyValue{"node_count", nodes})
 }
 
-func sizesOf(b bounds) object {
-	last, lo, hi := b.shown()
+func sizesOf(b sizeStats) object {
+	last, lo, hi := b.reported()
 	return object{{"last_buffer_size", last}, {"min_buffer_size", lo}, {"max_buffer_size", hi}}
 }
 
@@ -77,7 +77,7 @@ func (s *Server) adminVoters() object {
 			if p.ID == s.cfg.ID {
 				client = s.clientAddress()
 			}
-			voters = append(voters, figure{strconv.FormatUint(p.ID, 10), object{
+			voters = append(voters, keyValue{strconv.FormatUint(p.ID, 10), object{
 				{"server_addresses", list{p.Addr}}, {"election_addresses", elections}, {"client_address", client}, {"learner_type", "participant"},
 			}})
 		}
@@ -110,7 +110,7 @@ func (s *Server) adminZab() object {
 	s.mu.RUnlock()
 	o := object{{"myid", s.cfg.ID}, {"is_leader", st.Leader == st.ID}, {"quorum_address", addressOf(p.Addr)}}
 	if p.Election != "" {
-		o = append(o, figure{"election_address", addressOf(p.Election)})
+		o = append(o, keyValue{"election_address", addressOf(p.Election)})
 	}
 	return append(o, object{
 		{"client_address", s.clientAddress()}, {"voting", !p.Observer}, {"last_zxid", fmt.Sprintf("0x%x", uint64(zxid))},

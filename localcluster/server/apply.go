@@ -14,14 +14,14 @@ import (
 // maxDirectFlushes is the most connections that the applying goroutine writes to itself after an entry.
 // Beyond that, the outboxes send in the background, so that a change with thousands of watchers does not
 // delay Raft heartbeats.
-const manyTouched = 64
+const maxDirectFlushes = 64
 
 // txnHeader is the size of a proposal's fixed header: session ID, connection nonce, sequence number,
 // operation, rules, and length of the identities. The identities and the body follow it.
 const txnHeader = 8 + 8 + 4 + 4 + 1 + 2
 
-// maxWho limits the encoded identities of one connection, in bytes.
-const maxWho = 1<<16 - 1
+// maxIdentitiesSize limits the encoded identities of one connection, in bytes.
+const maxIdentitiesSize = 1<<16 - 1
 
 func encodeTxn(t *tree.Txn) []byte {
 	return appendTxn(make([]byte, 0, txnHeader+len(t.Who)+len(t.Body)), t)
@@ -72,14 +72,14 @@ func (m *machine) Apply(e consensus.Entry) {
 			continue // malformed; servers never propose such a payload
 		}
 		if txn.Op == wire.OpRestore {
-			cut = s.restored(&txn, now) || cut
+			cut = s.applyRestore(&txn, now) || cut
 			continue
 		}
 		s.tree.Apply(&txn, &s.result)
 		if leads {
 			s.stats.proposals.add(len(p))
 			s.stats.commits.Add(1)
-			s.countRefusal(s.result.Refuser)
+			s.countQuotaRejection(s.result.Refuser)
 		} else {
 			s.stats.learned.Add(1)
 		}
@@ -92,19 +92,19 @@ func (m *machine) Apply(e consensus.Entry) {
 		s.dropRestores(e.Term)
 	}
 	if cut {
-		s.cutAll()
+		s.closeAllConns()
 	}
 }
 
 // flush sends the replies and events of the applied entry.
 func (s *Server) flush() {
-	direct := len(s.touched) <= manyTouched
-	for i, c := range s.touched {
+	direct := len(s.dirtyConns) <= maxDirectFlushes
+	for i, c := range s.dirtyConns {
 		c.dirty = false
 		c.out.flush(direct)
-		s.touched[i] = nil
+		s.dirtyConns[i] = nil
 	}
-	s.touched = s.touched[:0]
+	s.dirtyConns = s.dirtyConns[:0]
 }
 
 // publish sends the result of a transaction to the connections of this server: events first, then the reply.
@@ -118,7 +118,7 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 			// Since 3.8.4 and 3.9.2, a client gets no events of znodes that it may not read.
 			if s.cfg.SkipACL || acl.Permits(wire.PermRead, *c.encodedIDs.Load()) {
 				c.event(typ, path, res.Zxid)
-				s.touch(c)
+				s.markDirty(c)
 			}
 		})
 	}
@@ -130,11 +130,11 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 			c.closeNow()
 		}
 	}
-	s.keepTime(txn, res, now)
+	s.updateSessionClock(txn, res, now)
 	s.answerReconfig(txn, res, now)
 	if c := s.conn(txn.Conn); c != nil {
 		c.complete(txn, res, now)
-		s.touch(c)
+		s.markDirty(c)
 	}
 	if res.Closed != 0 && txn.Conn == 0 { // the session expired, so disconnect its client
 		if c := s.conn(binary.BigEndian.Uint64(txn.Body)); c != nil {
@@ -143,11 +143,11 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 	}
 }
 
-// touch marks c as a connection that has replies or events to send after this entry.
-func (s *Server) touch(c *conn) {
+// markDirty marks c as a connection that has replies or events to send after this entry.
+func (s *Server) markDirty(c *conn) {
 	if !c.dirty {
 		c.dirty = true
-		s.touched = append(s.touched, c)
+		s.dirtyConns = append(s.dirtyConns, c)
 	}
 }
 
@@ -156,7 +156,7 @@ func (s *Server) touch(c *conn) {
 func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.over {
+	if c.closed {
 		return
 	}
 	if txn.Op == wire.OpCreateSession || txn.Op == wire.OpAttach {
@@ -178,25 +178,25 @@ func (c *conn) complete(txn *tree.Txn, res *tree.Result, now time.Time) {
 		return
 	}
 	c.answer(r, res)
-	c.noteQueued(&r, now)
+	c.recordQueued(&r, now)
 	if r.op == wire.OpCloseSession {
 		c.out.closeAfterLast()
 		return
 	}
-	c.readsBehind(now)
+	c.answerQueuedReads(now)
 }
 
-// readsBehind answers the reads at the head of the queue.
-func (c *conn) readsBehind(now time.Time) {
-	for len(c.queue) > 0 && !knownWrite(c.queue[0].op) {
+// answerQueuedReads answers the reads at the head of the queue.
+func (c *conn) answerQueuedReads(now time.Time) {
+	for len(c.queue) > 0 && !isLogged(c.queue[0].op) {
 		if c.out.unsent() > max(maxBacklog, 4*c.s.cfg.MaxFrame) {
-			c.markOver()
+			c.markClosed()
 			c.out.close()
 			return
 		}
 		r := c.pop()
 		ok := c.s.read(readRequest{c, wire.RequestHeader{Xid: r.xid, Op: r.op}, r.encodedIDs}, r.body)
-		c.noteQueued(&r, now)
+		c.recordQueued(&r, now)
 		if !ok {
 			c.out.closeAfterLast()
 			return
@@ -304,7 +304,7 @@ func (m *machine) Restore(r io.Reader) error {
 	s.tree = t
 	s.storeTargetMembers()
 	s.mu.Unlock()
-	s.loseRestores()
-	s.cutAll()
+	s.failRestoresUnknown()
+	s.closeAllConns()
 	return nil
 }

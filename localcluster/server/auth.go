@@ -68,7 +68,7 @@ func (c *conn) addIdentities(more ...wire.Identity) bool {
 			ids = append(ids, id)
 		}
 	}
-	if len(ids.Append(nil)) > maxWho {
+	if len(ids.Append(nil)) > maxIdentitiesSize {
 		return false
 	}
 	c.setIdentities(ids)

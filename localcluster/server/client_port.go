@@ -28,7 +28,7 @@ func (s *Server) clientAddress() string {
 // moveClientPort switches to the client port that a reconfig has assigned to this server. Existing
 // connections stay open. A reconfig that predates this server's start is ignored, because the startup
 // configuration is newer.
-func (s *Server) moveClients(members []Peer, stat *wire.Stat) {
+func (s *Server) moveClientPort(members []Peer, stat *wire.Stat) {
 	if stat.Mtime < s.started.UnixMilli() {
 		return
 	}

@@ -18,8 +18,8 @@ import (
 const (
 	maxUnsent = 4 << 20 // bytes of replies that the client has not read
 	flushAt   = 64 << 10
-	// handshakeTime limits the wait for the first frame.
-	handshakeTime = 10 * time.Second
+	// handshakeTimeout limits the wait for the first frame.
+	handshakeTimeout = 10 * time.Second
 )
 
 // conn is one client connection. Its reader goroutine decodes requests and
@@ -33,14 +33,14 @@ type conn struct {
 
 	active         atomic.Bool   // the client has sent something since the last activity report; see sweep
 	reconfigTerm   atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
-	readOnly       atomic.Bool   // a read-only session; see readsOnly
+	readOnly       atomic.Bool   // a read-only session; see isReadOnly
 	sid            atomic.Int64
 	received, sent atomic.Int64
 	timeout        atomic.Int32 // session timeout in milliseconds
 	since          time.Time
 
-	replied reply     // owned by the reader goroutine, or by the applying goroutine while queue is not empty
-	direct  connStats // requests answered by the reader goroutine; guarded by out.mu
+	lastReply   reply     // owned by the reader goroutine, or by the applying goroutine while queue is not empty
+	directStats connStats // requests answered by the reader goroutine; guarded by out.mu
 
 	encodedIDs atomic.Pointer[[]byte] // encoded identities; written only by the reader goroutine
 	sasl       saslExchange           // owned by the reader goroutine
@@ -52,17 +52,17 @@ type conn struct {
 
 	ready chan struct{} // closed when the handshake finishes or the connection closes
 
-	mu          sync.Mutex
-	queueShrunk sync.Cond // signalled when the queue shrinks or the connection closes
-	queue       []request // unanswered requests, in order; the first is always a write
-	queued      int       // total size of queue, in bytes
-	seq         uint32    // sequence number of the last proposed write
-	hello       *wire.ConnectRequest
-	helloAt     time.Time
-	over        bool
-	isReady     bool
+	mu           sync.Mutex
+	queueShrunk  sync.Cond // signalled when the queue shrinks or the connection closes
+	queue        []request // unanswered requests, in order; the first is always a write
+	queued       int       // total size of queue, in bytes
+	seq          uint32    // sequence number of the last proposed write
+	connectReq   *wire.ConnectRequest
+	connectReqAt time.Time
+	closed       bool
+	isReady      bool
 
-	queuedSeen connStats // requests answered from the queue
+	queuedStats connStats // requests answered from the queue
 
 	dirty bool // has replies to flush; owned by the applying goroutine
 }
@@ -76,10 +76,10 @@ func (s *Server) newConn(nc net.Conn) *conn {
 
 // serve is the reader goroutine. It returns when the connection closes.
 func (c *conn) serve() {
-	defer c.end()
+	defer c.cleanup()
 	br := bufio.NewReaderSize(socket.Reader(c.nc), 16<<10)
-	_ = c.nc.SetReadDeadline(time.Now().Add(handshakeTime))
-	if !c.secure() {
+	_ = c.nc.SetReadDeadline(time.Now().Add(handshakeTimeout))
+	if !c.handshakeTLS() {
 		return
 	}
 	head, err := br.Peek(4)
@@ -92,11 +92,11 @@ func (c *conn) serve() {
 	}
 	greet := c.handshake
 	if !c.s.awaitLeader() {
-		if !c.s.readsOnly() {
+		if !c.s.isReadOnly() {
 			c.s.stats.notServing.Add(1)
 			return // a client tries the next server
 		}
-		greet = c.greetReader
+		greet = c.handshakeReadOnly
 	}
 	frame, err := wire.ReadFrame(br, c.s.cfg.MaxFrame, nil)
 	if err != nil || !greet(frame) {
@@ -104,12 +104,12 @@ func (c *conn) serve() {
 	}
 	_ = c.nc.SetReadDeadline(time.Time{})
 	for {
-		if !wholeFrame(br) {
+		if !hasBufferedFrame(br) {
 			c.flush() // the next read may block
 		}
-		c.awaitReader()
+		c.setReadOnlyDeadline()
 		if frame, err = wire.ReadFrame(br, c.s.cfg.MaxFrame, frame); err != nil {
-			c.noteDrop()
+			c.recordDrop()
 			return
 		}
 		c.countReceived(len(frame))
@@ -119,8 +119,8 @@ func (c *conn) serve() {
 	}
 }
 
-// wholeFrame reports whether the next frame can be read without waiting.
-func wholeFrame(br *bufio.Reader) bool {
+// hasBufferedFrame reports whether the next frame can be read without waiting.
+func hasBufferedFrame(br *bufio.Reader) bool {
 	if br.Buffered() < 4 {
 		return false
 	}
@@ -148,7 +148,7 @@ func (c *conn) handshake(frame []byte) bool {
 	}
 	req.Password = append([]byte(nil), req.Password...)
 	c.mu.Lock()
-	c.hello, c.helloAt = &req, time.Now()
+	c.connectReq, c.connectReqAt = &req, time.Now()
 	c.mu.Unlock()
 	return c.s.openSession(c, &req)
 }
@@ -168,18 +168,18 @@ func (c *conn) request(frame []byte) bool {
 		return c.auth(h, &d)
 	case h.Op == wire.OpSASL:
 		return c.saslStep(h, &d)
-	case knownWrite(h.Op) && c.readOnly.Load():
-		return c.refuseWrite(h, now)
-	case knownWrite(h.Op):
+	case isLogged(h.Op) && c.readOnly.Load():
+		return c.rejectWrite(h, now)
+	case isLogged(h.Op):
 		return c.submit(h, d.Rest(), now)
 	}
-	if waits, over := c.waitBehind(h, d.Rest(), now); waits || over {
-		return !over
+	if waits, closed := c.queueBehindWrite(h, d.Rest(), now); waits || closed {
+		return !closed
 	}
 	c.s.mu.RLock()
 	ok := c.s.read(readRequest{c, h, *c.encodedIDs.Load()}, d.Rest())
 	c.s.mu.RUnlock()
-	if c.noteDirect(h, now) > flushAt {
+	if c.recordDirect(h, now) > flushAt {
 		c.out.flush(true)
 		ok = ok && c.out.waitBelow(maxUnsent)
 	}
@@ -203,7 +203,7 @@ func (c *conn) submit(h wire.RequestHeader, body []byte, now time.Time) bool {
 	c.proposed = true
 	c.txn = appendTxn(c.txn[:0], &t)
 	err := c.s.node.Enqueue(c.txn)
-	if cap(c.txn) > keepOutbox {
+	if cap(c.txn) > maxIdleBufferSize {
 		c.txn = nil
 	}
 	return err == nil
@@ -229,28 +229,28 @@ func (c *conn) isOpen() bool {
 func (c *conn) sentConnect() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.hello != nil
+	return c.connectReq != nil
 }
 
 // closeNow closes the connection at once. The reader goroutine notices and cleans up.
 func (c *conn) closeNow() {
 	c.mu.Lock()
-	c.markOver()
+	c.markClosed()
 	c.mu.Unlock()
 	c.out.close()
 }
 
 // markClosed stops the connection from accepting or answering requests. The caller holds c.mu.
-func (c *conn) markOver() {
-	if !c.over {
-		c.over = true
+func (c *conn) markClosed() {
+	if !c.closed {
+		c.closed = true
 		c.queueShrunk.Broadcast()
-		c.open(false)
+		c.finishHandshake(false)
 	}
 }
 
 // finishHandshake records the outcome of the handshake and wakes the reader goroutine. The caller holds c.mu.
-func (c *conn) open(ok bool) {
+func (c *conn) finishHandshake(ok bool) {
 	select {
 	case <-c.ready:
 	default:
@@ -260,12 +260,12 @@ func (c *conn) open(ok bool) {
 }
 
 // cleanup runs when the reader goroutine exits. On a graceful close, it drains the outbox first.
-func (c *conn) end() {
-	if c.out.ending() {
+func (c *conn) cleanup() {
+	if c.out.isClosing() {
 		c.out.finish()
 	}
 	c.closeNow()
-	c.drop()
+	c.clearQueue()
 	c.s.removeConn(c)
 	c.out.wait()
 }
@@ -277,11 +277,11 @@ func (c *conn) countReceived(bytes int) {
 }
 
 // recordDrop counts a client that disconnected without closing its session.
-func (c *conn) noteDrop() {
+func (c *conn) recordDrop() {
 	c.mu.Lock()
-	over := c.over
+	closed := c.closed
 	c.mu.Unlock()
-	if !over && !c.out.ending() {
+	if !closed && !c.out.isClosing() {
 		c.s.stats.dropped.Add(1)
 	}
 }

@@ -17,7 +17,7 @@ const (
 )
 
 // quotaWarningInterval is the minimum time between quota warnings.
-const quotaWarning = time.Second
+const quotaWarningInterval = time.Second
 
 // collect periodically deletes empty containers and expired TTL znodes while this server is the leader. A
 // znode that changes before its deletion is applied is kept. collect runs until ctx is done.
@@ -25,13 +25,13 @@ func (s *Server) collect(ctx context.Context) {
 	t := time.NewTicker(s.cfg.ContainerInterval)
 	defer t.Stop()
 	for {
-		turn := s.nextTurn()
+		statusChanged := s.nextStatusChange()
 		if st := s.status.Load(); st.Leader != st.ID {
 			t.Stop()
 			select {
 			case <-ctx.Done():
 				return
-			case <-turn:
+			case <-statusChanged:
 				t.Reset(s.cfg.ContainerInterval)
 			}
 			continue
@@ -74,10 +74,10 @@ func (s *Server) collectable(now time.Time) [][]byte {
 	return bodies
 }
 
-// warnQuota logs an exceeded quota, at most once per quotaWarning. The applying goroutine calls it.
+// warnQuota logs an exceeded quota, at most once per quotaWarningInterval. The applying goroutine calls it.
 func (s *Server) warnQuota(what string, now time.Time) {
-	if now.Sub(s.warned) >= quotaWarning {
-		s.warned = now
+	if now.Sub(s.lastQuotaWarning) >= quotaWarningInterval {
+		s.lastQuotaWarning = now
 		s.cfg.logf("%s", what)
 	}
 }

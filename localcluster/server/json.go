@@ -6,7 +6,7 @@ import (
 )
 
 // object is a JSON object whose keys keep their order.
-type object []figure
+type object []keyValue
 
 // list is a JSON array.
 type list []any
@@ -36,7 +36,7 @@ func appendJSON(b []byte, v any, depth int) []byte {
 		}
 		return append(b, " ]"...)
 	case float64:
-		return append(b, double(v)...)
+		return append(b, formatDouble(v)...)
 	}
 	return appendScalar(b, v)
 }

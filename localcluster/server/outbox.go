@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/socket"
 )
 
-// keepOutbox is the largest buffer that an idle outbox keeps, in bytes.
-const keepOutbox = 64 << 10
+// maxIdleBufferSize is the largest buffer that an idle outbox keeps, in bytes.
+const maxIdleBufferSize = 64 << 10
 
 // outbox is the send buffer of one connection. Appending to it never blocks. If the socket cannot accept all
 // the data immediately, a goroutine is started on demand to send the rest.
@@ -67,7 +67,7 @@ func (o *outbox) flush(direct bool) {
 		n, err := o.tryWrite(b)
 		o.mu.Lock()
 		if err != nil {
-			o.shut()
+			o.closeLocked()
 			break
 		}
 		if n < len(b) {
@@ -75,7 +75,7 @@ func (o *outbox) flush(direct bool) {
 			o.drain(b[n:])
 			return
 		}
-		o.done(b)
+		o.recycle(b)
 	}
 	o.busy = false
 	o.closeIfDrained()
@@ -93,7 +93,7 @@ func (o *outbox) drain(rest []byte) {
 			}
 			o.mu.Lock()
 			if rest != nil {
-				o.done(rest)
+				o.recycle(rest)
 			}
 			if o.closed || len(o.buf) == 0 {
 				o.busy = false
@@ -116,9 +116,9 @@ func (o *outbox) swap() []byte {
 }
 
 // recycle marks b as sent and keeps it for reuse unless it is too large. The caller holds the lock.
-func (o *outbox) done(b []byte) {
+func (o *outbox) recycle(b []byte) {
 	o.sending = 0
-	if cap(b) <= keepOutbox {
+	if cap(b) <= maxIdleBufferSize {
 		o.spare = b[:0]
 	}
 	o.drained.Broadcast()
@@ -127,11 +127,11 @@ func (o *outbox) done(b []byte) {
 // closeIfDrained completes a graceful close once everything has been sent. The caller holds the lock.
 func (o *outbox) closeIfDrained() {
 	if o.closeWhenSent && !o.busy && len(o.buf) == 0 {
-		o.shut()
+		o.closeLocked()
 	}
 }
 
-func (o *outbox) shut() {
+func (o *outbox) closeLocked() {
 	if o.closed {
 		return
 	}
@@ -144,7 +144,7 @@ func (o *outbox) shut() {
 // close closes the connection at once. Unsent bytes are lost.
 func (o *outbox) close() {
 	o.mu.Lock()
-	o.shut()
+	o.closeLocked()
 	o.mu.Unlock()
 }
 
@@ -166,7 +166,7 @@ func (o *outbox) finish() {
 }
 
 // isClosing reports whether a graceful close has been requested.
-func (o *outbox) ending() bool {
+func (o *outbox) isClosing() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.closeWhenSent

@@ -35,7 +35,7 @@ func (c *conn) push(r request) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.hasRoom(r.size) {
+	if !c.awaitRoom(r.size) {
 		return false
 	}
 	if len(c.queue) == 0 {
@@ -66,11 +66,11 @@ func (c *conn) put(r request) {
 // queueBehindWrite queues a read if a write is pending. Otherwise the read can be answered immediately,
 // because only this goroutine adds to the queue. The final check and the append happen under one lock: if the
 // write completed in between, the read would be stuck at the head of the queue.
-func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (waits, over bool) {
+func (c *conn) queueBehindWrite(h wire.RequestHeader, body []byte, now time.Time) (waits, closed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.queue) == 0 {
-		return false, c.over
+		return false, c.closed
 	}
 	c.mu.Unlock() // expectedReply takes the tree lock, which precedes c.mu in the lock order
 	open := c.awaitClient()
@@ -79,7 +79,7 @@ func (c *conn) waitBehind(h wire.RequestHeader, body []byte, now time.Time) (wai
 	if !open {
 		return false, true
 	}
-	if !c.hasRoom(size) {
+	if !c.awaitRoom(size) {
 		return false, true
 	}
 	if len(c.queue) == 0 { // the write was answered while this goroutine waited for room
@@ -115,8 +115,8 @@ func (c *conn) expectedReply(op wire.Op, body []byte) int {
 // awaitRoom waits until a request fits the per-connection and global limits. A connection with an empty queue
 // never waits, so every connection can make progress. It returns false if the connection closes. The caller
 // holds c.mu, which is released while waiting.
-func (c *conn) hasRoom(size int) bool {
-	for waited := false; !c.over && len(c.queue) > 0 && c.full(size); waited = true {
+func (c *conn) awaitRoom(size int) bool {
+	for waited := false; !c.closed && len(c.queue) > 0 && c.full(size); waited = true {
 		if !waited {
 			c.s.stats.throttled.Add(1)
 			c.mu.Unlock()
@@ -126,7 +126,7 @@ func (c *conn) hasRoom(size int) bool {
 		}
 		c.queueShrunk.Wait()
 	}
-	return !c.over
+	return !c.closed
 }
 
 // full reports whether a request of that size has to wait. The caller holds c.mu.
@@ -148,15 +148,15 @@ func (c *conn) pop() request {
 	return r
 }
 
-// pending reports whether the client waits for the reply to a write.
-func (c *conn) pending() bool {
+// hasPendingWrite reports whether the client waits for the reply to a write.
+func (c *conn) hasPendingWrite() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.queue) > 0 && !c.queue[0].reconfigApplied
 }
 
-// drop removes the pending requests of a closed connection.
-func (c *conn) drop() {
+// clearQueue removes the pending requests of a closed connection.
+func (c *conn) clearQueue() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.s.limits.waiting.Add(-int64(len(c.queue)))
@@ -179,7 +179,7 @@ func (s *Server) pendingSyncs() int {
 }
 
 // queueLen returns the number of queued requests.
-func (c *conn) waiting() int {
+func (c *conn) queueLen() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.queue)

@@ -17,7 +17,7 @@ type readRequest struct {
 
 // readHandlers holds the handlers for requests that need only the local tree. A handler runs under the tree
 // lock, and either appends exactly one reply or returns an error code.
-var readers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
+var readHandlers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
 	wire.OpPing:                 (*Server).ping,
 	wire.OpExists:               (*Server).exists,
 	wire.OpGetData:              (*Server).getData,
@@ -37,12 +37,12 @@ var readers = map[wire.Op]func(*Server, readRequest, *wire.Decoder) wire.Code{
 
 // isLogged reports whether a client request goes through the replicated log. That includes sync, which must
 // wait for all earlier entries.
-func knownWrite(op wire.Op) bool { return op.IsWrite() }
+func isLogged(op wire.Op) bool { return op.IsWrite() }
 
 // read answers one request from the local tree and reports whether to keep the connection open. The caller
 // holds the tree lock.
 func (s *Server) read(a readRequest, body []byte) bool {
-	f, ok := readers[a.h.Op]
+	f, ok := readHandlers[a.h.Op]
 	if !ok {
 		// An unknown operation also closes the connection, as in Apache ZooKeeper 3.8 and 3.9.
 		a.c.reply(wire.ReplyHeader{Xid: a.h.Xid, Zxid: -1, Err: wire.CodeUnimplemented}, nil)

@@ -8,7 +8,7 @@ import (
 
 // maxMultiReadReply limits the size of a multiRead reply. Once it is exceeded, the remaining reads fail with
 // CodeThrottled. Otherwise a request within jute.maxbuffer could ask for more data than fits in memory.
-const maxRead = 16 << 20
+const maxMultiReadReply = 16 << 20
 
 // multiRead answers a list of reads. Each has its own result or error.
 func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
@@ -33,7 +33,7 @@ func (s *Server) multiRead(a readRequest, d *wire.Decoder) wire.Code {
 		start := len(b)
 		for i, op := range ops {
 			n, code := (*tree.Node)(nil), wire.CodeThrottled
-			if len(b)-start <= maxRead {
+			if len(b)-start <= maxMultiReadReply {
 				n, code = s.findAndWatch(a, &reads[i], kinds[op])
 			}
 			switch {

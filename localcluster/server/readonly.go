@@ -15,7 +15,7 @@ const readOnlyDelay = 2 * time.Second
 const modeReadOnly = "read-only"
 
 // recordLeaderless updates leaderlessSince. It is never called concurrently.
-func (s *Server) noteLeaderless(st *consensus.Status, now time.Time) {
+func (s *Server) recordLeaderless(st *consensus.Status, now time.Time) {
 	switch {
 	case st.Leader != 0:
 		s.leaderlessSince.Store(0)
@@ -24,20 +24,20 @@ func (s *Server) noteLeaderless(st *consensus.Status, now time.Time) {
 	}
 }
 
-// readsOnly reports whether the server is read-only: it has had no leader for readOnlyDelay, and the configuration
+// isReadOnly reports whether the server is read-only: it has had no leader for readOnlyDelay, and the configuration
 // permits it.
-func (s *Server) readsOnly() bool {
+func (s *Server) isReadOnly() bool {
 	since := s.leaderlessSince.Load()
 	return s.cfg.ReadOnly && since != 0 && time.Since(time.Unix(0, since)) >= max(readOnlyDelay, s.cfg.TickTime)
 }
 
 // servesData reports whether the server can answer reads, either normally or in read-only mode.
-func (s *Server) servesData() bool { return s.serving() || s.readsOnly() }
+func (s *Server) servesData() bool { return s.serving() || s.isReadOnly() }
 
 // closeReadOnlySessions disconnects read-only clients once there is a leader again, so that they reconnect
 // with write access. The caller has already stored the new status, so no new read-only session can be opened
 // concurrently.
-func (s *Server) dismissReaders() {
+func (s *Server) closeReadOnlySessions() {
 	for _, c := range s.clients() {
 		if c.readOnly.Load() {
 			c.closeNow()
@@ -49,7 +49,7 @@ func (s *Server) dismissReaders() {
 // to this server and lasts as long as the connection. A client that has a replicated session is disconnected
 // and must try another server, where that session may still be alive. The result reports whether to keep the
 // connection open.
-func (c *conn) greetReader(frame []byte) bool {
+func (c *conn) handshakeReadOnly(frame []byte) bool {
 	var req wire.ConnectRequest
 	d := wire.NewDecoder(frame)
 	req.Decode(&d)
@@ -76,7 +76,7 @@ func (c *conn) greetReader(frame []byte) bool {
 	// Set the flag before rechecking the status. If a leader is elected concurrently, either
 	// closeReadOnlySessions sees the flag or this check sees the new status.
 	c.readOnly.Store(true)
-	if !c.s.readsOnly() {
+	if !c.s.isReadOnly() {
 		return false
 	}
 	b := c.out.lock()
@@ -87,7 +87,7 @@ func (c *conn) greetReader(frame []byte) bool {
 }
 
 // setReadOnlyDeadline enforces the timeout of a read-only session through the read deadline.
-func (c *conn) awaitReader() {
+func (c *conn) setReadOnlyDeadline() {
 	if c.readOnly.Load() {
 		_ = c.nc.SetReadDeadline(time.Now().Add(time.Duration(c.timeout.Load()) * time.Millisecond))
 	}
@@ -95,7 +95,7 @@ func (c *conn) awaitReader() {
 
 // rejectWrite fails a write on a read-only session with NotReadOnly. The exception is closeSession, which
 // succeeds because the session is local.
-func (c *conn) refuseWrite(h wire.RequestHeader, now time.Time) bool {
+func (c *conn) rejectWrite(h wire.RequestHeader, now time.Time) bool {
 	c.s.mu.RLock()
 	zxid := c.s.tree.LastZxid()
 	c.s.mu.RUnlock()
@@ -104,7 +104,7 @@ func (c *conn) refuseWrite(h wire.RequestHeader, now time.Time) bool {
 		code = wire.CodeOK
 	}
 	c.reply(wire.ReplyHeader{Xid: h.Xid, Zxid: zxid, Err: code}, nil)
-	c.noteDirect(h, now)
+	c.recordDirect(h, now)
 	if h.Op == wire.OpCloseSession {
 		c.out.closeAfterLast()
 		return false

@@ -28,10 +28,10 @@ func (c *conn) submitReconfig(t *tree.Txn) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for !c.over && len(c.queue) > 0 {
+	for !c.closed && len(c.queue) > 0 {
 		c.queueShrunk.Wait()
 	}
-	return !c.over
+	return !c.closed
 }
 
 // reconfigPredatesTerm reports whether the connection is waiting for a reconfig that was proposed before
@@ -45,7 +45,7 @@ func (c *conn) reconfigPredatesTerm(term uint64) bool {
 // first entry of a term is applied.
 func (s *Server) closeLostReconfigs(term uint64) {
 	for _, c := range s.clients() {
-		if c.reconfigPredatesTerm(term) && c.pending() {
+		if c.reconfigPredatesTerm(term) && c.hasPendingWrite() {
 			c.closeNow()
 		}
 	}
@@ -75,7 +75,7 @@ func (m *machine) Members(e consensus.Entry, members []Peer) {
 	s.publish(&tree.Txn{Op: wire.OpReconfig}, &res, time.Now())
 	s.mu.Unlock()
 	if changed {
-		s.moveClients(members, &res.Stat)
+		s.moveClientPort(members, &res.Stat)
 	}
 	s.flush()
 }
@@ -131,14 +131,14 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.over || len(c.queue) == 0 || !c.queue[0].reconfigApplied {
+	if c.closed || len(c.queue) == 0 || !c.queue[0].reconfigApplied {
 		return
 	}
 	r := c.pop()
 	c.answer(r, res)
-	c.noteQueued(&r, now)
-	c.readsBehind(now)
-	s.touch(c)
+	c.recordQueued(&r, now)
+	c.answerQueuedReads(now)
+	s.markDirty(c)
 }
 
 func (s *Server) isStandalone() bool {

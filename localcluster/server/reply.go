@@ -29,8 +29,8 @@ func (c *conn) reply(h wire.ReplyHeader, body func([]byte) []byte) {
 	if body != nil {
 		b = body(b)
 	}
-	c.replied = reply{zxid: h.Zxid, size: len(b) - start - 4}
-	binary.BigEndian.PutUint32(b[start:], uint32(c.replied.size))
+	c.lastReply = reply{zxid: h.Zxid, size: len(b) - start - 4}
+	binary.BigEndian.PutUint32(b[start:], uint32(c.lastReply.size))
 	c.out.unlock(b)
 	c.countSent()
 }

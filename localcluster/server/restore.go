@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	errUnknown = errors.New("the snapshot may or may not have been restored")
-	errDropped = errors.New("an election dropped the snapshot, and nothing was restored")
+	errRestoreUnknown = errors.New("the snapshot may or may not have been restored")
+	errRestoreDropped = errors.New("an election dropped the snapshot, and nothing was restored")
 )
 
 // pendingRestore is a proposed snapshot that this server has not applied yet.
@@ -26,7 +26,7 @@ type restoreOutcome struct {
 	err  error
 }
 
-func (r *pendingRestore) end(zxid int64, err error) {
+func (r *pendingRestore) complete(zxid int64, err error) {
 	select {
 	case r.outcome <- restoreOutcome{zxid, err}:
 	default:
@@ -39,7 +39,7 @@ func (r *pendingRestore) end(zxid int64, err error) {
 func (s *Server) restoreAll(ctx context.Context, body []byte) (int64, error) {
 	for {
 		zxid, err := s.restoreOnce(ctx, body)
-		if !errors.Is(err, errDropped) || ctx.Err() != nil {
+		if !errors.Is(err, errRestoreDropped) || ctx.Err() != nil {
 			return zxid, err
 		}
 	}
@@ -67,7 +67,7 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 	s.connsMu.Unlock()
 	select {
 	case <-ctx.Done():
-		return 0, errUnknown
+		return 0, errRestoreUnknown
 	case o := <-r.outcome:
 		return o.zxid, o.err
 	}
@@ -80,25 +80,25 @@ func (s *Server) dropRestores(term uint64) {
 	defer s.connsMu.Unlock()
 	for _, r := range s.restoring {
 		if r.term != 0 && r.term < term {
-			r.end(0, errDropped)
+			r.complete(0, errRestoreDropped)
 		}
 	}
 }
 
 // failRestoresUnknown fails all pending restores with errRestoreUnknown. It is called when a Raft snapshot
 // skips log entries that may have contained the proposals.
-func (s *Server) loseRestores() {
+func (s *Server) failRestoresUnknown() {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	for _, r := range s.restoring {
-		r.end(0, errUnknown)
+		r.complete(0, errRestoreUnknown)
 	}
 }
 
 // applyRestore replaces the tree with the snapshot in txn and notifies the waiting request. The caller holds
 // the tree lock, and closes all connections if the result is true. An unreadable snapshot is ignored,
 // consistently on every server.
-func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
+func (s *Server) applyRestore(txn *tree.Txn, now time.Time) bool {
 	t, err := loadWhole(txn.Body)
 	if err != nil {
 		s.cfg.logf("restore: %v", err)
@@ -115,7 +115,7 @@ func (s *Server) restored(txn *tree.Txn, now time.Time) bool {
 	s.wakeSweep()
 	s.connsMu.Lock()
 	if r := s.restoring[txn.Conn]; r != nil {
-		r.end(t.LastZxid(), nil)
+		r.complete(t.LastZxid(), nil)
 	}
 	s.connsMu.Unlock()
 	s.cfg.logf("restored a snapshot: %d znodes, zxid 0x%x", t.NodeCount(), uint64(t.LastZxid()))

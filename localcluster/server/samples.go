@@ -39,7 +39,7 @@ func (s *Server) gauges() []metrics.Sample {
 	s.mu.RUnlock()
 	_, _, watches := s.watches.Counts()
 	lat := s.stats.latency()
-	last, lo, hi := s.replySizes().shown()
+	last, lo, hi := s.replySizes().reported()
 	g := func(name string, v int64) metrics.Sample { return integerSample(name, metrics.Gauge, v) }
 	all := []metrics.Sample{
 		{Name: "avg_latency", Value: metrics.Millis(lat.Average())}, g("min_latency", lat.Min.Milliseconds()), g("max_latency", lat.Max.Milliseconds()),
@@ -68,7 +68,7 @@ func (s *Server) leaderGauges() []metrics.Sample {
 		}
 	}
 	followers := int64(len(learners)+left) - observers
-	last, lo, hi := s.stats.proposals.bounds().shown()
+	last, lo, hi := s.stats.proposals.load().reported()
 	all := []metrics.Sample{
 		g("followers", followers), g("learners", followers+observers), g("synced_followers", followers), g("synced_observers", observers),
 		g("synced_non_voting_followers", int64(left)), g("pending_syncs", int64(s.pendingSyncs())),
@@ -130,19 +130,19 @@ func (s *Server) summaries() []metrics.Sample {
 
 // keyValue is a line of mntr output or a field of a JSON object. For mntr, the value is a string, int64 or
 // float64.
-type figure struct {
+type keyValue struct {
 	key   string
 	value any
 }
 
 // monitor returns the lines of mntr. A summary has several lines, with the average as a fraction and the rest in
 // whole milliseconds.
-func (s *Server) monitor() []figure {
+func (s *Server) monitor() []keyValue {
 	st := s.status.Load()
 	mode := s.mode(st)
-	all := []figure{{"version", s.version()}, {"server_state", mode}}
+	all := []keyValue{{"version", s.version()}, {"server_state", mode}}
 	if mode != "standalone" && mode != modeReadOnly {
-		all = append(all, figure{"peer_state", peerState(mode)})
+		all = append(all, keyValue{"peer_state", peerState(mode)})
 	}
 	for _, m := range s.samples() {
 		if m.Key != "" {
@@ -152,9 +152,9 @@ func (s *Server) monitor() []figure {
 		case m.Digest != nil:
 			all = append(all, summaryLines(m)...)
 		case m.Whole:
-			all = append(all, figure{m.Name, int64(m.Value)})
+			all = append(all, keyValue{m.Name, int64(m.Value)})
 		default:
-			all = append(all, figure{m.Name, m.Value})
+			all = append(all, keyValue{m.Name, m.Value})
 		}
 	}
 	return all
@@ -172,9 +172,9 @@ func peerState(mode string) string {
 }
 
 // summaryLines returns the lines of a summary.
-func summaryLines(m metrics.Sample) []figure {
+func summaryLines(m metrics.Sample) []keyValue {
 	d := m.Digest
-	all := []figure{
+	all := []keyValue{
 		{"avg_" + m.Name, metrics.Millis(d.Average())}, {"min_" + m.Name, d.Min.Milliseconds()}, {"max_" + m.Name, d.Max.Milliseconds()},
 		{"cnt_" + m.Name, d.Count}, {"sum_" + m.Name, d.Sum.Milliseconds()},
 	}
@@ -186,7 +186,7 @@ func summaryLines(m metrics.Sample) []figure {
 		at   float64
 	}{{"p50_", 0.5}, {"p95_", 0.95}, {"p99_", 0.99}, {"p999_", 0.999}} {
 		v, _ := d.Quantile(q.at) // 0 without values, as in Apache ZooKeeper
-		all = append(all, figure{q.name + m.Name, v.Milliseconds()})
+		all = append(all, keyValue{q.name + m.Name, v.Milliseconds()})
 	}
 	return all
 }
@@ -195,7 +195,7 @@ func (s *Server) mntr(b *strings.Builder, _ *conn) {
 	for _, f := range s.monitor() {
 		value := f.value
 		if v, ok := value.(float64); ok {
-			value = double(v)
+			value = formatDouble(v)
 		}
 		fmt.Fprintf(b, "zk_%s\t%v\n", f.key, value)
 	}

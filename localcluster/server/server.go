@@ -85,7 +85,7 @@ type Config struct {
 	Admin, Metrics net.Listener
 	AdminPath      string        // prefix of the AdminServer's paths; "" is DefaultAdminPath
 	AdminInterval  time.Duration // minimum time between snapshots, and between restores; 0 means DefaultAdminInterval, negative means no limit
-	NoSnapshot     bool          // admin.snapshot.enabled=false
+	NoSnapshot     bool          // admin.snapshotLimiter.enabled=false
 	NoRestore      bool          // admin.restore.enabled=false
 	Initial        string        // text of the configuration file, shown by initial_configuration; "" for none
 
@@ -113,7 +113,7 @@ type Server struct {
 	tree    *tree.Tree
 	watches *watch.Table[*conn]
 
-	quotaRefusals map[string]int64 // writes rejected by hard quotas while this server was leader, by namespace; guarded by mu
+	quotaRejections map[string]int64 // writes rejected by hard quotas while this server was leader, by namespace; guarded by mu
 
 	connsMu       sync.Mutex
 	conns         map[uint64]*conn
@@ -137,10 +137,10 @@ type Server struct {
 
 	web []*http.Server // AdminServer and metrics
 
-	target  []Peer  // target membership; owned by the applying goroutine
-	touched []*conn // connections to flush; owned by the applying goroutine
-	warned  time.Time
-	result  tree.Result
+	target           []Peer  // target membership; owned by the applying goroutine
+	dirtyConns       []*conn // connections to flush; owned by the applying goroutine
+	lastQuotaWarning time.Time
+	result           tree.Result
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -192,7 +192,7 @@ func Start(cfg Config) (*Server, error) {
 	s.nonces.Store(binary.BigEndian.Uint64(seed[:]))
 	s.status.Store(&consensus.Status{ID: cfg.ID})
 	s.stats.trace.Store(defaultTrace)
-	s.noteLeader(s.status.Load(), s.started)
+	s.recordLeaderChange(s.status.Load(), s.started)
 	// As in Apache ZooKeeper, session IDs start with the server ID in the top byte, followed by the time.
 	// They are therefore unique across servers and restarts.
 	s.sessions.Store(int64(cfg.ID)<<56 | time.Now().UnixMilli()<<24>>8&(1<<56-1))
@@ -292,7 +292,7 @@ func (s *Server) Stop() error {
 	if s.cfg.Secure != nil {
 		_ = s.cfg.Secure.Close() // likewise
 	}
-	s.cutAll()
+	s.closeAllConns()
 	s.stopWeb()
 	s.wg.Wait()
 	return s.node.Stop()
@@ -327,8 +327,8 @@ func (s *Server) accept(l net.Listener) {
 		}
 		pause = 0
 		c := s.newConn(nc)
-		over, why := s.addConn(c)
-		if over {
+		closed, why := s.addConn(c)
+		if closed {
 			c.closeNow()
 			return
 		}
@@ -342,7 +342,7 @@ func (s *Server) accept(l net.Listener) {
 
 // addConn adds a connection to the table. If the server has stopped, it returns true instead. If a connection
 // limit is reached, it returns the reason for rejecting the connection.
-func (s *Server) addConn(c *conn) (over bool, why string) {
+func (s *Server) addConn(c *conn) (closed bool, why string) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	if s.stopped {
@@ -364,7 +364,7 @@ func (s *Server) removeConn(c *conn) {
 	last := c.currentStats()
 	s.connsMu.Lock()
 	delete(s.conns, c.nonce)
-	s.stats.ended.merge(last)
+	s.stats.closedConns.merge(last)
 	if addr := addrOf(c.nc); s.limits.perAddr[addr] > 1 {
 		s.limits.perAddr[addr]--
 	} else {
@@ -391,7 +391,7 @@ func (s *Server) clients() []*conn {
 	return cs
 }
 
-func (s *Server) cutAll() {
+func (s *Server) closeAllConns() {
 	for _, c := range s.clients() {
 		c.closeNow()
 	}

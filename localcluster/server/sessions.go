@@ -23,12 +23,12 @@ func (s *Server) openSession(c *conn, req *wire.ConnectRequest) bool {
 		return false
 	}
 	for s.awaitLeader() {
-		turn := s.nextTurn()
+		statusChanged := s.nextStatusChange()
 		_ = s.propose(t) // after a failure the status changes, and the loop tries again
 		select {
 		case <-c.ready:
 			return c.isOpen()
-		case <-turn:
+		case <-statusChanged:
 		}
 	}
 	return false
@@ -59,10 +59,10 @@ func (s *Server) negotiate(ms int32) int32 {
 // password, it sends a zero timeout, session ID and password and then closes the connection. It never
 // substitutes a new session. The caller holds c.mu and the tree lock.
 func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
-	if c.isReady || c.out.ending() {
+	if c.isReady || c.out.isClosing() {
 		return
 	}
-	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: c.hello.HasReadOnly}
+	r := wire.ConnectResponse{Password: make([]byte, wire.PasswordLen), HasReadOnly: c.connectReq.HasReadOnly}
 	sess, ok := c.s.tree.Session(txn.Session)
 	ok = ok && res.Code == wire.CodeOK
 	if ok {
@@ -77,15 +77,15 @@ func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	b := c.out.lock()
 	start := len(b)
 	b = wire.PutLength(r.Append(append(b, 0, 0, 0, 0)), start)
-	c.replied = reply{zxid: res.Zxid, size: len(b) - start - 4}
+	c.lastReply = reply{zxid: res.Zxid, size: len(b) - start - 4}
 	c.out.unlock(b)
 	c.countSent()
-	c.noteQueued(&request{op: wire.OpCreateSession, at: c.helloAt}, now)
-	c.open(ok)
+	c.recordQueued(&request{op: wire.OpCreateSession, at: c.connectReqAt}, now)
+	c.finishHandshake(ok)
 }
 
-// keepTime updates the leader's session clock after a transaction that opens or closes a session.
-func (s *Server) keepTime(txn *tree.Txn, res *tree.Result, now time.Time) {
+// updateSessionClock updates the leader's session clock after a transaction that opens or closes a session.
+func (s *Server) updateSessionClock(txn *tree.Txn, res *tree.Result, now time.Time) {
 	opened := res.Code == wire.CodeOK && (txn.Op == wire.OpCreateSession || txn.Op == wire.OpAttach)
 	if !opened && res.Closed == 0 {
 		return
@@ -113,8 +113,8 @@ func (m *machine) Changed(st consensus.Status) {
 	s := (*Server)(m)
 	old := s.status.Load()
 	lost := st.Role == old.Role || st.Leader != old.Leader || st.Term != old.Term
-	s.noteLeader(&st, time.Now())
-	s.noteLeaderless(&st, time.Now())
+	s.recordLeaderChange(&st, time.Now())
+	s.recordLeaderless(&st, time.Now())
 	leads := st.Leader == st.ID
 	s.clockMu.Lock()
 	s.leading = leads
@@ -124,7 +124,7 @@ func (m *machine) Changed(st consensus.Status) {
 	}
 	s.clockMu.Unlock()
 	for _, c := range s.clients() {
-		if (st.NoLeader && c.sentConnect()) || (lost && c.pending() && !c.reconfigPredatesTerm(st.Term)) {
+		if (st.NoLeader && c.sentConnect()) || (lost && c.hasPendingWrite() && !c.reconfigPredatesTerm(st.Term)) {
 			c.closeNow()
 		}
 	}
@@ -132,7 +132,7 @@ func (m *machine) Changed(st consensus.Status) {
 	s.status.Store(&st)
 	s.wakeSweep() // the leader may have sent a snapshot with sessions
 	if st.Leader != 0 {
-		s.dismissReaders()
+		s.closeReadOnlySessions()
 	}
 	s.connsMu.Lock()
 	close(s.statusChanged)
@@ -140,8 +140,8 @@ func (m *machine) Changed(st consensus.Status) {
 	s.connsMu.Unlock()
 }
 
-// nextTurn returns a channel that is closed when the status changes.
-func (s *Server) nextTurn() <-chan struct{} {
+// nextStatusChange returns a channel that is closed when the status changes.
+func (s *Server) nextStatusChange() <-chan struct{} {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()
 	return s.statusChanged
@@ -153,7 +153,7 @@ func (s *Server) awaitLeader() bool {
 		return true
 	}
 	for {
-		turn := s.nextTurn()
+		statusChanged := s.nextStatusChange()
 		switch st := s.status.Load(); {
 		case st.Leader != 0:
 			return true
@@ -161,7 +161,7 @@ func (s *Server) awaitLeader() bool {
 			return false
 		}
 		select {
-		case <-turn:
+		case <-statusChanged:
 		case <-s.ctx.Done():
 			return false
 		}
@@ -235,11 +235,11 @@ func (c *conn) touch() {
 
 // untilExpiry returns the time until the next session deadline, plus gracePeriod. It returns false if this
 // server is not the leader or has no sessions.
-func (s *Server) untilExpiry(now time.Time, cutoff time.Duration) (time.Duration, bool) {
+func (s *Server) untilExpiry(now time.Time, gracePeriod time.Duration) (time.Duration, bool) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
 	next, _ := s.clock.Next()
-	return next.Add(cutoff).Sub(now), s.clock.Len() > 0 && s.leading
+	return next.Add(gracePeriod).Sub(now), s.clock.Len() > 0 && s.leading
 }
 
 // sendTouches reports recently active sessions to the leader. It returns true if a client is waiting for a
@@ -282,18 +282,18 @@ func (s *Server) touchAll(msg []byte, now time.Time) {
 // expire proposes closing the sessions that timed out at least gracePeriod ago. If the process was suspended,
 // it restarts all timeouts instead. Each proposal identifies the session's current connection, so it has no
 // effect if the client has since resumed the session on another connection.
-func (s *Server) expire(now time.Time, cutoff time.Duration, slept bool) {
+func (s *Server) expire(now time.Time, gracePeriod time.Duration, wasSuspended bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	s.clockMu.Lock()
 	var ids []int64
 	switch {
 	case !s.leading:
-	case slept:
+	case wasSuspended:
 		s.clock.Reset()
 		s.restartSessionTimeouts(now)
 	default:
-		ids = s.clock.Expired(now.Add(-cutoff))
+		ids = s.clock.Expired(now.Add(-gracePeriod))
 	}
 	s.clockMu.Unlock()
 	for _, id := range ids {

@@ -24,7 +24,7 @@ type stats struct {
 	restore      metrics.Summary
 	init         metrics.Summary // time to load the data at the start
 
-	proposals sizes
+	proposals atomicSizeStats
 	commits   atomic.Int64 // writes applied as leader
 	learned   atomic.Int64 // writes applied as follower or observer
 	looking   atomic.Int64 // elections
@@ -42,11 +42,11 @@ type stats struct {
 
 	trace atomic.Int64 // trace mask, stored without effect
 
-	ledSince  atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
-	lostSince atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
-	ended     connStats    // totals of closed connections; guarded by connsMu
-	lastSnap  atomic.Pointer[snapMark]
-	snapZxid  atomic.Int64 // zxid of the snapshot that is being written
+	ledSince    atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
+	lostSince   atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
+	closedConns connStats    // totals of closed connections; guarded by connsMu
+	lastSnap    atomic.Pointer[snapMark]
+	snapZxid    atomic.Int64 // zxid of the snapshot that is being written
 }
 
 // snapMark identifies the last snapshot on disk.
@@ -78,12 +78,12 @@ func (s *Server) resetStats() {
 		n.Store(0)
 	}
 	st.proposals.reset()
-	s.eachSeen(func(x *connStats) { x.replies = bounds{} })
+	s.forEachConnStats(func(x *connStats) { x.replies = sizeStats{} })
 }
 
 // resetConnections implements the crst command, which resets connection statistics.
 func (s *Server) resetConnections() {
-	s.eachSeen(func(x *connStats) { *x = connStats{replies: x.replies} })
+	s.forEachConnStats(func(x *connStats) { *x = connStats{replies: x.replies} })
 	for _, c := range s.clients() {
 		c.received.Store(0)
 		c.sent.Store(0)
@@ -107,7 +107,7 @@ func (s *Server) meter() consensus.Meter {
 }
 
 // recordLeaderChange updates the election and leadership metrics. It is never called concurrently.
-func (s *Server) noteLeader(st *consensus.Status, now time.Time) {
+func (s *Server) recordLeaderChange(st *consensus.Status, now time.Time) {
 	x := &s.stats
 	if st.Leader != st.ID {
 		x.ledSince.Store(0)
@@ -127,9 +127,9 @@ func (s *Server) noteLeader(st *consensus.Status, now time.Time) {
 
 // atomicSizeStats is a sizeStats that can be read concurrently. It tracks the writes that this server applied
 // as leader.
-type sizes struct{ last, min, max atomic.Int64 }
+type atomicSizeStats struct{ last, min, max atomic.Int64 }
 
-func (z *sizes) add(n int) {
+func (z *atomicSizeStats) add(n int) {
 	z.last.Store(int64(n))
 	if m := z.min.Load(); m == 0 || int64(n) < m {
 		z.min.Store(int64(n)) // min is written by the applying goroutine only
@@ -139,22 +139,22 @@ func (z *sizes) add(n int) {
 	}
 }
 
-func (z *sizes) reset() {
+func (z *atomicSizeStats) reset() {
 	z.last.Store(0)
 	z.min.Store(0)
 	z.max.Store(0)
 }
 
-// bounds returns a copy without atomics.
-func (z *sizes) bounds() bounds {
-	return bounds{last: int(z.last.Load()), min: int(z.min.Load()), max: int(z.max.Load())}
+// load returns a copy without atomics.
+func (z *atomicSizeStats) load() sizeStats {
+	return sizeStats{last: int(z.last.Load()), min: int(z.min.Load()), max: int(z.max.Load())}
 }
 
 // sizeStats holds the last, smallest and largest observed size in bytes. last is 0 if there are no
 // observations.
-type bounds struct{ last, min, max int }
+type sizeStats struct{ last, min, max int }
 
-func (b *bounds) add(n int) {
+func (b *sizeStats) add(n int) {
 	b.last, b.max = n, max(b.max, n)
 	if b.min == 0 || n < b.min {
 		b.min = n
@@ -162,7 +162,7 @@ func (b *bounds) add(n int) {
 }
 
 // reported returns the sizes as Apache ZooKeeper reports them, with -1 if there are no observations.
-func (b bounds) shown() (last, lo, hi int) {
+func (b sizeStats) reported() (last, lo, hi int) {
 	if b.last == 0 {
 		return -1, -1, -1
 	}
@@ -170,8 +170,8 @@ func (b bounds) shown() (last, lo, hi int) {
 }
 
 // String formats the sizes for srvr.
-func (b bounds) String() string {
-	last, lo, hi := b.shown()
+func (b sizeStats) String() string {
+	last, lo, hi := b.reported()
 	return fmt.Sprintf("%d/%d/%d", last, lo, hi)
 }
 
@@ -184,7 +184,7 @@ type connStats struct {
 	op              wire.Op
 	cxid            int64 // last xid of a request, plus 1; pings and other special xids do not count
 	zxid            int64
-	replies         bounds
+	replies         sizeStats
 }
 
 // reply describes a reply in the outbox.
@@ -245,57 +245,57 @@ func (x *connStats) average() time.Duration { return x.total / time.Duration(max
 
 // recordDirect records a reply that the reader goroutine has just appended, and returns the number of bytes
 // buffered in the outbox. It does both so that the outbox lock is taken only once.
-func (c *conn) noteDirect(h wire.RequestHeader, began time.Time) int {
+func (c *conn) recordDirect(h wire.RequestHeader, began time.Time) int {
 	took := time.Since(began)
 	c.s.stats.read.Observe(took)
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
-	c.direct.add(h.Op, h.Xid, c.replied, began.Sub(c.s.started)+took, took)
+	c.directStats.add(h.Op, h.Xid, c.lastReply, began.Sub(c.s.started)+took, took)
 	return len(c.out.buf)
 }
 
-// noteQueued records the reply to a request from the queue. The caller holds c.mu.
-func (c *conn) noteQueued(r *request, now time.Time) {
+// recordQueued records the reply to a request from the queue. The caller holds c.mu.
+func (c *conn) recordQueued(r *request, now time.Time) {
 	took := max(now.Sub(r.at), 0)
-	if knownWrite(r.op) || r.op == wire.OpCreateSession {
+	if isLogged(r.op) || r.op == wire.OpCreateSession {
 		c.s.stats.update.Observe(took)
 	} else {
 		c.s.stats.read.Observe(took)
 	}
-	c.queuedSeen.add(r.op, r.xid, c.replied, now.Sub(c.s.started), took)
+	c.queuedStats.add(r.op, r.xid, c.lastReply, now.Sub(c.s.started), took)
 }
 
 // currentStats returns the statistics since the connection's start or the last crst.
 func (c *conn) currentStats() connStats {
 	c.mu.Lock()
-	x := c.queuedSeen
+	x := c.queuedStats
 	c.mu.Unlock()
 	c.out.mu.Lock()
-	y := c.direct
+	y := c.directStats
 	c.out.mu.Unlock()
 	x.merge(y)
 	return x
 }
 
-// eachSeen calls f with the statistics of each connection.
-func (s *Server) eachSeen(f func(*connStats)) {
+// forEachConnStats calls f with the statistics of each connection.
+func (s *Server) forEachConnStats(f func(*connStats)) {
 	for _, c := range s.clients() {
 		c.mu.Lock()
-		f(&c.queuedSeen)
+		f(&c.queuedStats)
 		c.mu.Unlock()
 		c.out.mu.Lock()
-		f(&c.direct)
+		f(&c.directStats)
 		c.out.mu.Unlock()
 	}
 	s.connsMu.Lock()
-	f(&s.stats.ended)
+	f(&s.stats.closedConns)
 	s.connsMu.Unlock()
 }
 
 // replySizes returns the sizes of the replies to all connections.
-func (s *Server) replySizes() bounds {
+func (s *Server) replySizes() sizeStats {
 	s.connsMu.Lock()
-	all := s.stats.ended
+	all := s.stats.closedConns
 	s.connsMu.Unlock()
 	for _, c := range s.clients() {
 		all.merge(c.currentStats())

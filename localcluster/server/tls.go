@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// secure runs the TLS handshake, if the connection has TLS, and adds the client's certificate as an identity. The
+// handshakeTLS runs the TLS handshake, if the connection has TLS, and adds the client's certificate as an identity. The
 // deadline of the connection applies.
-func (c *conn) secure() bool {
+func (c *conn) handshakeTLS() bool {
 	t, ok := c.nc.(*tls.Conn)
 	if !ok {
 		return true

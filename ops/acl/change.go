@@ -16,8 +16,8 @@ type Changed struct {
 	Old []wire.ACL
 }
 
-// changeTries limits how often an ACL is read again because another client has changed it.
-const changeTries = 100
+// maxChangeAttempts limits how often an ACL is read again because another client has changed it.
+const maxChangeAttempts = 100
 
 // Change applies edit to the ACLs of the znodes at paths. Each ACL version must equal version, unless that is
 // [ops.Any]. Missing znodes are skipped. If some ACLs cannot be changed, Change updates the rest and returns
@@ -73,7 +73,7 @@ func (c *change) run(ctx context.Context, conn *ops.Conn, version int32, edit Ed
 		}
 		var err error
 		c.Stat, err = conn.SetACL(ctx, c.path, c.next, c.Stat.Aversion)
-		if errors.Is(err, ops.ErrBadVersion) && try < changeTries {
+		if errors.Is(err, ops.ErrBadVersion) && try < maxChangeAttempts {
 			if c.ACL, c.Stat, err = conn.ACL(ctx, c.path); err == nil {
 				continue
 			}

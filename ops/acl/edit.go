@@ -42,7 +42,7 @@ func Remove(identities []string) Edit {
 			return slices.ContainsFunc(identities, func(id string) bool { return isEntryOf(e, id) })
 		})
 		for _, id := range identities {
-			bare := permissions().ReplaceAllString(id, "")
+			bare := permissionsSuffix().ReplaceAllString(id, "")
 			if slices.ContainsFunc(left, func(e wire.ACL) bool { return isEntryOf(e, bare) && strings.Contains(bare, ":") }) {
 				return nil, fmt.Errorf("%w: %s names permissions; remove %s, or add it again with the permissions it should keep", ops.ErrInvalidACL, id, bare)
 			}
@@ -54,7 +54,7 @@ func Remove(identities []string) Edit {
 	}
 }
 
-var permissions = lazyregexp.New(`:[cdrwa]+$`)
+var permissionsSuffix = lazyregexp.New(`:[cdrwa]+$`)
 
 // isEntryOf reports whether e is the entry for identity, given as SCHEME:ID. A digest identity may omit the
 // hash.

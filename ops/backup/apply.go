@@ -15,10 +15,10 @@ import (
 // apply creates and updates the znodes of a batch. It updates the ACLs of existing znodes first, because the
 // old ACLs might expose the new data to more clients.
 func (i *importer) apply(ctx context.Context, batch []entry) error {
-	closed := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.todo[n.at].acl })
+	aclChanges := slices.DeleteFunc(slices.Clone(batch), func(n entry) bool { return !i.tasks[n.index].acl })
 	var mu sync.Mutex
-	err := await.All(ctx, len(closed), func(ctx context.Context, k int) error {
-		err := i.setACL(ctx, closed[k].Node, i.todo[closed[k].at])
+	err := await.All(ctx, len(aclChanges), func(ctx context.Context, k int) error {
+		err := i.setACL(ctx, aclChanges[k].Node, i.tasks[aclChanges[k].index])
 		if err == nil {
 			mu.Lock()
 			defer mu.Unlock()
@@ -31,7 +31,7 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 	}
 	var todo []entry
 	for _, n := range batch {
-		t := i.todo[n.at]
+		t := i.tasks[n.index]
 		if t.action != Create && !(t.action == Change && t.data) {
 			continue
 		}
@@ -45,7 +45,7 @@ func (i *importer) apply(ctx context.Context, batch []entry) error {
 			return err
 		}
 		for _, n := range todo[:len(txn)] {
-			if t := i.todo[n.at]; !t.acl { // znodes with an ACL change were counted above
+			if t := i.tasks[n.index]; !t.acl { // znodes with an ACL change were counted above
 				i.written[t.action]++
 			}
 		}
@@ -87,7 +87,7 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 		first = false
 		var changed []ops.Entry
 		for _, n := range txn {
-			if t := i.todo[n.at]; t.action == Change {
+			if t := i.tasks[n.index]; t.action == Change {
 				changed = append(changed, ops.Entry{Path: n.Path, Stat: &ops.Stat{Czxid: t.czxid}})
 			}
 		}
@@ -129,10 +129,10 @@ func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was
 func (i *importer) writes(txn []entry) []wire.MultiOp {
 	writes := make([]wire.MultiOp, len(txn))
 	for k, n := range txn {
-		if t := i.todo[n.at]; t.action == Change {
-			writes[k] = ops.SetOp(n.Path, n.stored(), t.version)
+		if t := i.tasks[n.index]; t.action == Change {
+			writes[k] = ops.SetOp(n.Path, n.dataToWrite(), t.version)
 		} else {
-			writes[k] = ops.CreateOp(n.Path, n.stored(), ops.CreateOptions{ACL: i.temporaryACL(n.ACL), NullData: true})
+			writes[k] = ops.CreateOp(n.Path, n.dataToWrite(), ops.CreateOptions{ACL: i.temporaryACL(n.ACL), NullData: true})
 		}
 	}
 	return writes
@@ -150,7 +150,7 @@ func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) 
 	}
 	var left []entry
 	for k, n := range txn {
-		now, planned := found[k], i.todo[n.at]
+		now, planned := found[k], i.tasks[n.index]
 		switch {
 		case now.action == Keep, now.action == Finish:
 		case now.action == planned.action && now.version == planned.version:
@@ -163,7 +163,7 @@ func (i *importer) remaining(ctx context.Context, txn []entry) ([]entry, error) 
 }
 
 // hasTemporaryACL reports whether a znode's ACL during the import differs from its final ACL.
-func (i *importer) isTemporary(n Node, t task) bool {
+func (i *importer) hasTemporaryACL(n Node, t task) bool {
 	return (t.action == Create || t.unfinished) && len(i.temporaryACL(n.ACL)) > len(n.ACL)
 }
 
@@ -171,7 +171,7 @@ func (i *importer) isTemporary(n Node, t task) bool {
 func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 	return await.All(ctx, len(batch), func(ctx context.Context, k int) error {
 		n := batch[k]
-		if !i.isTemporary(n.Node, i.todo[n.at]) {
+		if !i.hasTemporaryACL(n.Node, i.tasks[n.index]) {
 			return nil
 		}
 		return ops.Retry(ctx, ops.Unanswered, func() error {

@@ -15,8 +15,8 @@ import (
 type comparison struct {
 	task
 
-	old     *Node
-	written int64 // mzxid of an unreadable znode, or 0 if unknown
+	old   *Node
+	mzxid int64 // mzxid of an unreadable znode, or 0 if unknown
 }
 
 // compare compares a batch of source znodes with the ensemble.
@@ -73,7 +73,7 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	case n.Denied:
 		return simply(Denied)
 	case errors.Is(f.Err, ops.ErrNoNode):
-		return comparison{task: task{action: Create, held: true, trim: i.Ignore.Newline}}, nil
+		return comparison{task: task{action: Create, available: true, trim: i.Ignore.Newline}}, nil
 	case errors.Is(f.Err, ops.ErrNoAuth):
 		return i.unreadableMzxid(ctx, n)
 	case f.Err != nil:
@@ -85,7 +85,7 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	old := Node{Path: n.Path, Data: f.Data, AnyACL: anyACL, Ephemeral: f.Stat.EphemeralOwner != 0, Null: f.Data == nil}
 	t := task{
 		version: f.Stat.Version, aversion: f.Stat.Aversion, czxid: f.Stat.Czxid,
-		held: true, sequence: uint32(sequence.Next(f.Stat)),
+		available: true, sequence: uint32(sequence.Next(f.Stat)),
 		data: !i.Ignore.sameData(f.Data, n.Data), trim: i.Ignore.Newline && !endsWithNewline(f.Data),
 	}
 	if acl.ACL != nil {
@@ -111,5 +111,5 @@ func (i *importer) unreadableMzxid(ctx context.Context, n Node) (comparison, err
 	if errors.Is(err, ops.ErrNoAuth) { // only some servers permit it without READ
 		err = nil
 	}
-	return comparison{task: task{action: Unread}, written: stat.Mzxid}, err
+	return comparison{task: task{action: Unread}, mzxid: stat.Mzxid}, err
 }

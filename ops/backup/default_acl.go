@@ -61,38 +61,38 @@ type inheritance struct {
 	missing bool // the znode does not exist, so no znode below it does
 }
 
-func (i *importer) recordInheritance(parent string, what inheritance) {
+func (i *importer) recordInheritance(parent string, inherited inheritance) {
 	if !i.c.CopiesParentACL() {
 		return
 	}
 	if i.inheritances == nil {
 		i.inheritances = make(map[string]inheritance)
 	}
-	i.inheritances[parent] = what
+	i.inheritances[parent] = inherited
 }
 
 // inheritedACL returns the ACL that the parent of path has after the import.
 func (i *importer) inheritedACL(ctx context.Context, path string) inheritance {
 	parent := ops.Parent(path)
-	what, known := i.inheritances[parent]
+	inherited, known := i.inheritances[parent]
 	if known {
-		return what
+		return inherited
 	}
 	if path != i.root && parent != path {
-		what = i.inheritedACL(ctx, parent)
-		if !what.missing {
+		inherited = i.inheritedACL(ctx, parent)
+		if !inherited.missing {
 			_, exists, err := i.c.Exists(ctx, parent)
 			if err != nil && !errors.Is(err, ops.ErrNoAuth) {
 				return inheritance{err: err}
 			}
-			what.missing = !exists && err == nil
+			inherited.missing = !exists && err == nil
 		}
 	}
-	if !what.missing {
-		what.acl, what.err = i.c.DefaultACL(ctx, path)
+	if !inherited.missing {
+		inherited.acl, inherited.err = i.c.DefaultACL(ctx, path)
 	}
-	i.recordInheritance(parent, what)
-	return what
+	i.recordInheritance(parent, inherited)
+	return inherited
 }
 
 // checkNewACL fails if the default ACL of a new znode could not be determined. It also records the first new
@@ -102,7 +102,7 @@ func (i *importer) checkNewACL(ctx context.Context, n entry, t task) error {
 		return nil
 	}
 	if n.defaultACL || i.firstOpen != "" || !isWorld(n.ACL) {
-		return n.noACL
+		return n.aclErr
 	}
 	if !i.c.CopiesParentACL() {
 		if acl, _ := i.c.DefaultACL(ctx, n.Path); !isWorld(acl) { // cannot fail, since it sends no request

@@ -21,9 +21,9 @@ type Description struct {
 
 // Notes for values that differ invisibly.
 const (
-	onlyNewline = "only by the newline at the end, which editors add"
-	onlyForm    = "only in the form of the JSON"
-	onlyWindows = "only by the line ends, which Windows and git change: '* -text' in .gitattributes keeps them"
+	onlyNewline     = "only by the newline at the end, which editors add"
+	onlyJSONFormat  = "only in the form of the JSON"
+	onlyLineEndings = "only by the line ends, which Windows and git change: '* -text' in .gitattributes keeps them"
 )
 
 // Describe formats the difference. JSON values are compared by field, other text by line, and ACLs by entry.
@@ -78,11 +78,11 @@ func describeData(before, after []byte) (lines []string, note string) {
 	case bytes.Equal(withoutNewline(before), withoutNewline(after)):
 		return nil, onlyNewline
 	case bytes.Equal(unix(before), unix(after)):
-		return nil, onlyWindows
+		return nil, onlyLineEndings
 	}
 	lines = watch.Diff(before, after)
 	if len(lines) == 0 {
-		return nil, onlyForm
+		return nil, onlyJSONFormat
 	}
 	return lines, ""
 }

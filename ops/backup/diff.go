@@ -26,7 +26,7 @@ func (d Difference) ACL() bool {
 var ErrNotInCopy = errtext.New(ops.ErrNoAuth, "not authorized")
 
 // deniedError returns the error that explains why d.denied() is unreadable.
-func (d Difference) denial(a, b Tree) error {
+func (d Difference) deniedError(a, b Tree) error {
 	tree := b
 	if d.denied() == d.A {
 		tree = a
@@ -84,10 +84,10 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			inA, inB := ignored.cover(d.Path), ignored.cover(absolutePath(relativePath(d.Path, a.Root()), b.Root()))
 			switch {
 			case inA, inB, unknown != "" && zpath.Within(d.Path, unknown):
-			case recipelayout.IsKeeper(d.Path) && d.Path != a.Root():
+			case recipelayout.IsPlaceholder(d.Path) && d.Path != a.Root():
 			case d.denied() != nil:
 				unknown = d.Path
-				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: d.denial(a, b)})
+				denied = append(denied, &ops.Error{Op: "get", Path: d.denied().Path, Err: d.deniedError(a, b)})
 			case d.omitted():
 				unknown = d.Path
 				if !yield(d, nil) {
@@ -107,8 +107,8 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 // pairs merge-joins two trees by relative path. It yields every znode, whether or not it differs.
 func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, error] {
 	return func(yield func(Difference, error) bool) {
-		x, errX := newSide(ctx, a, p)
-		y, errY := newSide(ctx, b, p)
+		x, errX := newCursor(ctx, a, p)
+		y, errY := newCursor(ctx, b, p)
 		defer x.stop()
 		defer y.stop()
 		for {
@@ -143,24 +143,24 @@ func pairs(ctx context.Context, a, b Tree, p Progress) iter.Seq2[Difference, err
 }
 
 // cursor is the read position in one of the two trees being compared.
-type side struct {
+type cursor struct {
 	root string
 	next func() (Node, error, bool)
 	stop func()
 	head *Node // nil at the end
 }
 
-func newSide(ctx context.Context, t Tree, p Progress) (*side, error) {
+func newCursor(ctx context.Context, t Tree, p Progress) (*cursor, error) {
 	nodes, err := inOrder(ctx, t, p)
 	if err != nil {
-		return &side{stop: func() {}}, err
+		return &cursor{stop: func() {}}, err
 	}
-	s := &side{root: t.Root()}
+	s := &cursor{root: t.Root()}
 	s.next, s.stop = iter.Pull2(nodes)
 	return s, s.advance()
 }
 
-func (s *side) advance() error {
+func (s *cursor) advance() error {
 	s.head = nil
 	n, err, ok := s.next()
 	if ok && err == nil {
@@ -171,7 +171,7 @@ func (s *side) advance() error {
 
 // order compares the relative paths at two cursors. The result is negative if s comes first, positive if
 // other does, and 0 if they are equal. An exhausted cursor sorts last.
-func (s *side) order(other *side) int {
+func (s *cursor) order(other *cursor) int {
 	switch {
 	case s.head == nil:
 		return 1

@@ -61,11 +61,11 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 	if o.Stable {
 		tree.visit = e.first.add
 	}
-	err := e.file(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
+	err := e.writeFile(ctx, Without(tree, Ignore{Counters: o.NoCounters}), w, o.Format, func() error {
 		if e.denied = tree.Denied; !o.Stable {
 			return nil
 		}
-		return e.compare(ctx, o.Omit)
+		return e.checkStable(ctx, o.Omit)
 	})
 	if err != nil {
 		return e.Summary, err
@@ -76,12 +76,12 @@ func Export(ctx context.Context, c *ops.Conn, root string, w io.Writer, o Export
 // Write writes a tree to w.
 func Write(ctx context.Context, t Tree, w io.Writer, f Format, p Progress) (Summary, error) {
 	e := export{chroot: chrootOf(t), progress: p}
-	err := e.file(ctx, t, w, f, func() error { return nil })
+	err := e.writeFile(ctx, t, w, f, func() error { return nil })
 	return e.Summary, err
 }
 
 // writeFile writes a complete export. It calls check just before writing the end record.
-func (e *export) file(ctx context.Context, t Tree, w io.Writer, f Format, check func() error) error {
+func (e *export) writeFile(ctx context.Context, t Tree, w io.Writer, f Format, check func() error) error {
 	out, err := newWriter(w, f)
 	if err != nil {
 		return err
@@ -126,7 +126,7 @@ func (e *export) write(out *writer, nodes iter.Seq2[Node, error]) error {
 
 // checkStable scans the subtree a second time and sets Summary.Stable. If no znode has changed, the export is
 // a consistent snapshot of the moment between the two scans.
-func (e *export) compare(ctx context.Context, patterns []string) error {
+func (e *export) checkStable(ctx context.Context, patterns []string) error {
 	omit, err := parseSubtrees(patterns)
 	if err != nil {
 		return err

@@ -24,14 +24,14 @@ type Memory interface {
 // whose mzxid is no later than that still matches the source. If the server does not reveal the mzxid, the
 // znode remains [Unread].
 type finishedImport struct {
-	tree    hash.Hash // hash of the source; nil without a Memory or a session identity
-	written []int64   // mzxids of the unreadable znodes; 0 means unknown
+	tree   hash.Hash // hash of the source; nil without a Memory or a session identity
+	mzxids []int64   // mzxids of the unreadable znodes; 0 means unknown
 }
 
 // hashNode adds a znode of the tree to the hash.
 func (i *importer) hashNode(n Node, now comparison) {
 	if now.action == Unread {
-		i.finished.written = append(i.finished.written, now.written)
+		i.finished.mzxids = append(i.finished.mzxids, now.mzxid)
 	}
 	if i.Memory == nil || len(i.sessionIDs) == 0 {
 		return
@@ -43,24 +43,24 @@ func (i *importer) hashNode(n Node, now comparison) {
 	_, _ = fmt.Fprintf(i.finished.tree, "%q %q %q\n", n.Path, n.Data, n.ACL)
 }
 
-func (i *importer) treeName() string { return hex.EncodeToString(i.finished.tree.Sum(nil)) }
+func (i *importer) memoryKey() string { return hex.EncodeToString(i.finished.tree.Sum(nil)) }
 
 // matchEarlierImport counts an unreadable znode as unchanged if it has not been written since an earlier
 // import of the same tree. If that cannot be determined, the znode remains Unread. For a repeated import that
 // only creates znodes, this is a warning instead of an error.
 func (i *importer) matchEarlierImport() {
-	if len(i.finished.written) == 0 {
+	if len(i.finished.mzxids) == 0 {
 		return
 	}
 	var last int64
 	if i.finished.tree != nil {
-		last = i.Memory.Recall(i.treeName())
+		last = i.Memory.Recall(i.memoryKey())
 	}
 	repeated := last > 0 || i.counts[Finish] > 0
 	_, moving := i.tree.(*Move) // a move needs proof, because it deletes the source next
 	var unread ops.Failures
 	var excused []string
-	for k, written := range i.finished.written {
+	for k, written := range i.finished.mzxids {
 		dated := written > 0 && last > 0
 		switch {
 		case dated && written <= last:
@@ -72,9 +72,9 @@ func (i *importer) matchEarlierImport() {
 			unread = append(unread, i.unread[k])
 		}
 	}
-	i.unread = append(unread, i.unread[len(i.finished.written):]...) // the remaining failures are for znodes outside the source
+	i.unread = append(unread, i.unread[len(i.finished.mzxids):]...) // the remaining failures are for znodes outside the source
 	if len(excused) > 0 {
-		i.warn("%s: imported before, and not compared, because this identity has no READ permission", someOf(excused))
+		i.warn("%s: imported before, and not compared, because this identity has no READ permission", summarizePaths(excused))
 	}
 }
 
@@ -82,6 +82,6 @@ func (i *importer) matchEarlierImport() {
 // ACLs are finalized.
 func (i *importer) saveFinishedMark() {
 	if i.finished.tree != nil && i.counts[Create]+i.counts[Change] > 0 {
-		i.Memory.Store(i.treeName(), i.c.Seen())
+		i.Memory.Store(i.memoryKey(), i.c.Seen())
 	}
 }

@@ -83,7 +83,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 			err = dec.Decode(&n)
 		}
 		if err != nil {
-			return nil, cutOff(err)
+			return nil, asTruncated(err)
 		}
 		r, err := n.record(path.(string)) // object keys are always strings
 		if err != nil {
@@ -93,7 +93,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 		noACL = noACL && len(n.ACLs) == 0
 	}
 	if _, err := dec.Token(); err != nil {
-		return nil, cutOff(err)
+		return nil, asTruncated(err)
 	}
 	slices.SortFunc(all, func(a, b record) int { return comparePaths(a.Path, b.Path) })
 	if all[0].Path == "/" { // /zookeeper describes the source ensemble, and servers reject changes to it
@@ -104,7 +104,7 @@ func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]re
 }
 
 // asTruncated converts an EOF error into an error that reports a truncated file.
-func cutOff(err error) error {
+func asTruncated(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return errors.New("the file was cut off")
 	}

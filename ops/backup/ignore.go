@@ -40,7 +40,7 @@ type subtrees struct {
 func parseSubtrees(patterns []string) (subtrees, error) {
 	s := subtrees{texts: patterns}
 	for _, text := range patterns {
-		p, err := pattern.Subtrees(text)
+		p, err := pattern.ParseSubtrees(text)
 		if err != nil {
 			return subtrees{}, err
 		}

@@ -120,8 +120,8 @@ func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error
 			return nil, nil
 		}
 		path := absolutePath(relativePath(z.Path, m.Root()), to)
-		txn = append(txn, ops.CreateOp(path, z.stored(), ops.CreateOptions{ACL: z.acl(), NullData: true}))
-		txn = append(txn, steps.writes(path, z.stored(), ops.Any)...)
+		txn = append(txn, ops.CreateOp(path, z.dataToWrite(), ops.CreateOptions{ACL: z.acl(), NullData: true}))
+		txn = append(txn, steps.writes(path, z.dataToWrite(), ops.Any)...)
 	}
 	return txn, nil
 }

@@ -28,7 +28,7 @@ type importer struct {
 	serverKnownIDs []wire.ACL // identities reported by WhoAmI; loaded lazily
 	root           string     // where the subtree is created
 	seed           maphash.Seed
-	todo           []task // indexed by the znode's position in the tree
+	tasks          []task // indexed by the znode's position in the tree
 	planned        bool   // todo is complete
 
 	unfinished     bool // some znodes have a temporary ACL that must be finalized
@@ -39,7 +39,7 @@ type importer struct {
 	unread         ops.Failures
 	finished       finishedImport
 	ignored        subtrees
-	leftOut        []string            // patterns that were ignored when the tree was exported
+	sourceIgnored  []string            // patterns that were ignored when the tree was exported
 	lags           map[int]*counterLag // keyed by the znode's position in the tree
 	advances       []*counterLag
 	inheritances   map[string]inheritance // keyed by parent path; used if new znodes inherit their parent's ACL
@@ -51,12 +51,12 @@ type importer struct {
 // task is the planned work for one znode.
 type task struct {
 	action            Action
-	lacks             wire.Perm // the permissions that this session lacks under the new ACL
+	missingPerms      wire.Perm // the permissions that this session lacks under the new ACL
 	unfinished        bool      // the current ACL is not the final one
 	data, acl         bool      // which parts a Change writes
 	kept              bool      // the znode differs, but KeepExisting leaves it alone
 	trim              bool      // strip the trailing newline before writing
-	held              bool      // the source has the znode's content, and the session can compare or create it
+	available         bool      // the source has the znode's content, and the session can compare or create it
 	version, aversion int32
 	sequence          uint32 // the sequence counter after the planned children are created
 	czxid             int64
@@ -67,8 +67,8 @@ type task struct {
 type entry struct {
 	Node
 
-	at    int   // position in the tree, and index into importer.tasks
-	noACL error // error from determining the default ACL
+	index  int   // position in the tree, and index into importer.tasks
+	aclErr error // error from determining the default ACL
 }
 
 // forEachBatch calls f with all znodes of the tree, in batches. phase names the work for [Progress].
@@ -80,14 +80,14 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 			return err
 		}
 		n.Path = absolutePath(relativePath(n.Path, i.tree.Root()), i.root)
-		e := entry{at: at}
+		e := entry{index: at}
 		if e.Node, err = i.withACL(ctx, n); errors.Is(err, ops.ErrNoAuth) {
-			e.noACL = err
+			e.aclErr = err
 		} else if err != nil {
 			return err
 		}
 		n = e.Node
-		if i.planned && (at >= len(i.todo) || i.todo[at].sum != i.sum(n)) {
+		if i.planned && (at >= len(i.tasks) || i.tasks[at].sum != i.sum(n)) {
 			return &ops.Error{Op: "import", Path: n.Path, Err: ErrEdited}
 		}
 		batch, bytes = append(batch, e), bytes+len(n.Data)
@@ -100,7 +100,7 @@ func (i *importer) forEachBatch(ctx context.Context, phase string, f func(contex
 			batch, bytes = nil, 0
 		}
 	}
-	if i.planned && at < len(i.todo) {
+	if i.planned && at < len(i.tasks) {
 		return &ops.Error{Op: "import", Path: i.root, Err: ErrEdited}
 	}
 	return f(ctx, batch)
@@ -148,10 +148,10 @@ func (i *importer) plan(ctx context.Context) error {
 			if (n.Denied || n.Omitted) && !atTarget.cover(n.Path) {
 				lacking = append(lacking, n.Path)
 			}
-			i.leftOut = append(i.leftOut, n.ignored...)
+			i.sourceIgnored = append(i.sourceIgnored, n.ignored...)
 			i.noteCounters(known, n, t)
-			i.unfinished = i.unfinished || i.isTemporary(n.Node, t)
-			i.todo = append(i.todo, t)
+			i.unfinished = i.unfinished || i.hasTemporaryACL(n.Node, t)
+			i.tasks = append(i.tasks, t)
 			if t.trim {
 				n.Data = withoutNewline(n.Data)
 			}
@@ -170,7 +170,7 @@ func (i *importer) plan(ctx context.Context) error {
 		i.warn("%s is open to every client in the source, and so is its copy; with --ignore acl, new znodes get the ACL of --default-acl", i.firstOpen)
 	}
 	if len(lacking) > 0 {
-		i.warn("the source lacks %s, which the export could not read or excluded: nothing is compared or changed there", someOf(lacking))
+		i.warn("the source lacks %s, which the export could not read or excluded: nothing is compared or changed there", summarizePaths(lacking))
 	}
 	if err := i.planCounters(); err != nil {
 		return err
@@ -178,7 +178,7 @@ func (i *importer) plan(ctx context.Context) error {
 	if !i.Prune {
 		return i.searchIgnored(ctx)
 	}
-	if _, ok := i.tree.(*Folder); ok && len(i.todo) == 1 {
+	if _, ok := i.tree.(*Folder); ok && len(i.tasks) == 1 {
 		return ErrEmpty
 	}
 	return i.findExtra(ctx, known, unknown)
@@ -191,7 +191,7 @@ func (i *importer) warn(format string, args ...any) {
 }
 
 // summarizePaths lists the first few paths and the number of remaining paths.
-func someOf(paths []string) string {
+func summarizePaths(paths []string) string {
 	const shown = 5
 	if len(paths) <= shown {
 		return strings.Join(paths, ", ")
@@ -216,14 +216,14 @@ func (i *importer) checkPlacement(ctx context.Context, known positions, n entry,
 	if _, twice := known.find(n.Path); twice {
 		return fmt.Errorf("%w: %s appears twice", ErrFormat, n.Path)
 	}
-	known.of[maphash.String(known.seed, n.Path)] = n.at
+	known.of[maphash.String(known.seed, n.Path)] = n.index
 	if err := checkSize(len(n.Data), i.c.MaxBuffer()); err != nil && (t.action == Create || t.data) {
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
 	if (t.action == Create && !n.defaultACL) || t.acl {
-		t.lacks = i.missingPerms(ctx, i.temporaryACL(n.ACL))
+		t.missingPerms = i.missingPerms(ctx, i.temporaryACL(n.ACL))
 	}
-	if t.data && t.lacks&wire.PermWrite != 0 && i.Overwrite {
+	if t.data && t.missingPerms&wire.PermWrite != 0 && i.Overwrite {
 		return &ops.Error{Op: "import", Path: n.Path, Err: fmt.Errorf("%w to write its data", ErrLockedOut)}
 	}
 	if n.Path == i.root {
@@ -233,7 +233,7 @@ func (i *importer) checkPlacement(ctx context.Context, known positions, n entry,
 	if !ok {
 		return fmt.Errorf("%w: the parent of %s must appear before it", ErrFormat, n.Path)
 	}
-	if t.action == Create && i.todo[parent].lacks&wire.PermCreate != 0 {
+	if t.action == Create && i.tasks[parent].missingPerms&wire.PermCreate != 0 {
 		return &ops.Error{Op: "import", Path: ops.Parent(n.Path), Err: fmt.Errorf("%w to create its children", ErrLockedOut)}
 	}
 	return nil

@@ -36,17 +36,17 @@ func (i *importer) noteCounters(known positions, n entry, t task) {
 	if t.kept { // advancing the version would write the kept znode, but restored children still need its sequence counter
 		n.Version = 0
 	}
-	if n.Counters != (Counters{}) && t.held {
-		i.lags[n.at] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
+	if n.Counters != (Counters{}) && t.available {
+		i.lags[n.index] = &counterLag{path: n.Path, want: n.Counters, dataBytes: len(n.Data), recorded: n.Sequence > 0, needed: n.Version > 0}
 	}
 	if n.Path == i.root {
 		return
 	}
 	at, _ := known.find(ops.Parent(n.Path))
 	if t.action == Create {
-		i.todo[at].sequence++
+		i.tasks[at].sequence++
 	}
-	if !sequence.InName(n.Path) || n.Ephemeral || !i.todo[at].held {
+	if !sequence.InName(n.Path) || n.Ephemeral || !i.tasks[at].available {
 		return
 	}
 	if i.lags[at] == nil {
@@ -65,7 +65,7 @@ func (i *importer) planCounters() error {
 	var needed, optional []*counterLag
 	var cost int64
 	for _, at := range slices.Sorted(maps.Keys(i.lags)) {
-		l, t := i.lags[at], i.todo[at]
+		l, t := i.lags[at], i.tasks[at]
 		have := Counters{Sequence: int64(t.sequence), Version: int64(uint32(t.version))}
 		l.cost = l.want.minus(have).cost(l.dataBytes)
 		switch {
@@ -102,7 +102,7 @@ func (i *importer) planCounters() error {
 		}
 	}
 	if len(skipped) > 0 {
-		i.warn("sequence numbers may repeat at %s: --max-advance %d advances all counters", someOf(skipped), cost)
+		i.warn("sequence numbers may repeat at %s: --max-advance %d advances all counters", summarizePaths(skipped), cost)
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ import (
 // descendants of znodes that are unreadable on either side. It also spares ephemeral znodes, which belong to
 // their sessions, and their ancestors. A placeholder znode is kept as long as its parent is.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
-	leftOut, err := parseSubtrees(i.leftOut)
+	leftOut, err := parseSubtrees(i.sourceIgnored)
 	if err != nil {
 		return fmt.Errorf("%w: ignored: %w", ErrFormat, err)
 	}
@@ -56,11 +56,11 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	}
 	for _, e := range all {
 		if !kept[e.Path] {
-			if len(i.todo) == 0 || (len(i.todo) == 1 && i.RefuseEmpty) {
+			if len(i.tasks) == 0 || (len(i.tasks) == 1 && i.RefuseEmpty) {
 				return errtext.New(ErrEmpty, "the source is empty, and everything below %s would be deleted", i.root)
 			}
 			parent := ops.Parent(e.Path)
-			if at, ok := known.find(parent); ok && i.todo[at].lacks&wire.PermDelete != 0 {
+			if at, ok := known.find(parent); ok && i.tasks[at].missingPerms&wire.PermDelete != 0 {
 				return &ops.Error{Op: "import", Path: parent, Err: fmt.Errorf("%w to delete its children", ErrLockedOut)}
 			}
 			i.extra = append(i.extra, e)

@@ -28,7 +28,7 @@ const maxWindow = 128 << 20
 // fieldError reports a well-formed record with an invalid field.
 type fieldError struct{ error }
 
-var errCutOff = errors.New("the file was cut off here")
+var errTruncated = errors.New("the file was cut off here")
 
 // Reader reads a file that [Export] has written, in any format, and the JSON files of zk_shell and
 // zoocreeper.
@@ -166,7 +166,7 @@ func (f *Reader) checkEnd(r record) error {
 	for err == nil && r.Path == "" && r.Format == "" {
 		err = f.read(&r)
 	}
-	if err == nil || (errors.Is(err, errCutOff) && f.limit.err == nil) {
+	if err == nil || (errors.Is(err, errTruncated) && f.limit.err == nil) {
 		return f.errorAtPosition(errors.New("the record 'end' must be the last one: move it to the end of the file"))
 	}
 	return err
@@ -193,7 +193,7 @@ func (f *Reader) errorAtPosition(err error) error {
 		return &Error{fmt.Sprintf("line %d", unclear.Line), unclear.Text, err}
 	}
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = errCutOff
+		err = errTruncated
 	}
 	if strings.Contains(err.Error(), "character that cannot start any token") {
 		err = fmt.Errorf("%w, like a tab or a backquote", err)

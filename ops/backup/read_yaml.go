@@ -21,7 +21,7 @@ func yamlRecords(in *bufio.Reader, limit *limitedReader, maxValue int) func(*rec
 		var doc yaml.Node
 		err := dec.Decode(&doc)
 		if limit.err == nil {
-			limit.err = lines.refusal
+			limit.err = lines.err
 		}
 		if err != nil || len(doc.Content) == 0 {
 			return err
@@ -117,7 +117,7 @@ type yamlLines struct {
 	hasPath  bool // the current document has a path field
 	items    int  // upper bound on the YAML items in the current document
 	aclItems int  // counted separately, since an ACL may be as large as a value
-	refusal  error
+	err      error
 }
 
 // droppedValue matches a value that YAML reads as a comment, such as #ff0000, as an empty tag, or as a
@@ -125,7 +125,7 @@ type yamlLines struct {
 var droppedValue = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
 func (y *yamlLines) Read(p []byte) (int, error) {
-	if len(y.pending) == 0 && y.refusal == nil {
+	if len(y.pending) == 0 && y.err == nil {
 		line, err := y.in.ReadBytes('\n')
 		if len(line) == 0 {
 			return 0, err
@@ -133,11 +133,11 @@ func (y *yamlLines) Read(p []byte) (int, error) {
 		y.number++
 		y.pending = line
 		if err := y.checkLine(line); err != nil {
-			y.refusal = fmt.Errorf("line %d: %w", y.number, err)
+			y.err = fmt.Errorf("line %d: %w", y.number, err)
 		}
 	}
-	if y.refusal != nil {
-		return 0, y.refusal
+	if y.err != nil {
+		return 0, y.err
 	}
 	n := copy(p, y.pending)
 	y.pending = y.pending[n:]

@@ -39,8 +39,8 @@ type Node struct {
 	ignored    []string // patterns that the exporter excluded; set only on the root
 }
 
-// stored returns the data to write: nil only for null.
-func (n *Node) stored() []byte {
+// dataToWrite returns the data to write: nil only for null.
+func (n *Node) dataToWrite() []byte {
 	switch {
 	case len(n.Data) > 0:
 		return n.Data
@@ -82,7 +82,7 @@ type record struct {
 func recordOf(n Node) record {
 	r := record{Path: n.Path, Ephemeral: n.Ephemeral, Denied: n.Denied, Omitted: n.Omitted, Counters: n.Counters}
 	r.Ignored = n.ignored
-	r.Null = n.stored() == nil
+	r.Null = n.dataToWrite() == nil
 	if utf8.Valid(n.Data) {
 		r.Data = text(n.Data)
 	} else {

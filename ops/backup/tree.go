@@ -147,8 +147,8 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 	return n, nil
 }
 
-// inFolder is the inverse of [Folder.node].
-func inFolder(n Node, root string) folder.Znode {
+// toFolderZnode is the inverse of [Folder.node].
+func toFolderZnode(n Node, root string) folder.Znode {
 	z := folder.Znode{Path: relativePath(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
 	z.Ignored = n.ignored
 	z.Meta = folder.Meta{Null: n.Null, Sequence: n.Sequence, Version: n.Version}
@@ -241,7 +241,7 @@ func inOrder(ctx context.Context, t Tree, p Progress) (iter.Seq2[Node, error], e
 		if err != nil {
 			return nil, err
 		}
-		size += n.memory()
+		size += n.memorySize()
 		if size > maxUnordered {
 			return nil, f.Explain.err(&Error{Where: "at " + n.Path, Text: errUnordered.Error(), Err: errUnordered})
 		}
@@ -296,7 +296,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 			if !n.Denied {
 				s.add(n)
 			}
-			z := inFolder(n, t.Root())
+			z := toFolderZnode(n, t.Root())
 			if z.Path == "" {
 				z.Chroot = chrootOf(t)
 			}

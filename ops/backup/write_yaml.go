@@ -60,13 +60,13 @@ type text string
 // breaks, and editors change blanks at the ends of lines.
 func (t text) MarshalYAML() (any, error) {
 	var style yaml.Style
-	if s := string(t); strings.ContainsFunc(s, isOdd) || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, " ") ||
+	if s := string(t); strings.ContainsFunc(s, needsEscape) || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, " ") ||
 		strings.Contains(s, " \n") || strings.HasSuffix(s, " ") || strings.HasSuffix(s, "\n\n") || s == "\n" {
 		style = yaml.DoubleQuotedStyle
 	}
 	return yamltext.String(string(t), style), nil
 }
 
-func isOdd(r rune) bool {
+func needsEscape(r rune) bool {
 	return r != '\n' && (!unicode.IsPrint(r) || r == unicode.ReplacementChar)
 }

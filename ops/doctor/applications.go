@@ -7,7 +7,7 @@ import (
 
 // appManagedSuffixes lists path suffixes under which well-known applications deliberately retain sequential
 // znodes and clean them up themselves.
-var keptByApplications = []string{
+var appManagedSuffixes = []string{
 	"/task_queue/ddl", // ClickHouse: the last 1000 statements ON CLUSTER
 	// Kafka deletes old notifications only when a new one comes.
 	"/config/changes", "/kafka-acl-changes", "/kafka-acl-extended-changes", "/delegation_token/token_changes",
@@ -16,9 +16,9 @@ var keptByApplications = []string{
 }
 
 // isAppManaged reports whether a well-known application cleans up the children of z. parent may be nil.
-func isKeptByApplication(z *znode, parent *folder) bool {
+func isAppManaged(z *znode, parent *parentZnode) bool {
 	hasEnd := func(end string) bool { return strings.HasSuffix(z.path, end) }
-	return (parent != nil && parent.kept) || isClickHouseTable(z.children) || slices.ContainsFunc(keptByApplications, hasEnd)
+	return (parent != nil && parent.appManaged) || isClickHouseTable(z.children) || slices.ContainsFunc(appManagedSuffixes, hasEnd)
 }
 
 // isClickHouseTable reports whether a znode with these children is a replicated table. Its replicas need the

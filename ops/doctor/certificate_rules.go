@@ -13,9 +13,9 @@ import (
 
 var certificateRules = []Rule{{
 	ID: "certificate-ends", Severity: Warning, Looks: "the TLS certificates of this client and of each server, with their issuers",
-	when: "it ends within %s days", limit: 14, show: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
+	when: "it ends within %s days", limit: 14, formatLimit: formatNumber, Source: "after its end, no new connection is accepted; two weeks leave time to renew it",
 	Advice:   "renew it; running commands of zooctl read the new file for their next connection",
-	ensemble: (*examination).endingCertificates,
+	ensemble: (*examination).expiringCertificates,
 }}
 
 // certificate is a client or server TLS certificate, with its origin.
@@ -53,7 +53,7 @@ func serverCertificates(ctx context.Context, cfg *ops.Config, server string) (al
 	return all
 }
 
-func (s *examination) endingCertificates(days int64) (found []evidence) {
+func (s *examination) expiringCertificates(days int64) (found []evidence) {
 	for _, c := range s.servers.certificates {
 		left, verb := c.NotAfter.Sub(s.Now), "ends"
 		if left < 0 {

@@ -29,25 +29,25 @@ var clientRules = []Rule{
 	},
 	{
 		ID: "uneven-connections", Severity: Warning, Looks: "the clients of each server, if there are more than 20",
-		when: "one server has %s times its share", limit: 2, show: formatNumber, Source: "clients connect to a server at random, and stay: after restarts the last server has few",
+		when: "one server has %s times its share", limit: 2, formatLimit: formatNumber, Source: "clients connect to a server at random, and stay: after restarts the last server has few",
 		Advice: "restart clients of the busy server, or end some of their connections", needs: []string{"cons"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.unevenClients(limit) },
 	},
 	{
 		ID: "many-connections", Severity: Warning, Looks: "the connections of each host to one server",
-		when: "%s of maxClientCnxns", limit: 80, show: formatPercent, Source: admins + ", maxClientCnxns: a server refuses a host's further connections",
+		when: "%s of maxClientCnxns", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", maxClientCnxns: a server refuses a host's further connections",
 		Advice: "have the programs of the host share sessions, or raise maxClientCnxns", needs: []string{"cons", "conf", "maxClientCnxns"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.crowdedHosts(limit) },
 	},
 	{
 		ID: "watch-herd", Severity: Warning, Looks: "the sessions that watch each znode",
-		when: "more than %s", limit: maxWatchers, show: formatNumber, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
+		when: "more than %s", limit: maxWatchers, formatLimit: formatNumber, Source: "ZooKeeper Recipes: one change wakes them all, the herd effect",
 		Advice: "have each client watch the znode before its own, as the recipe for locks does", needs: []string{"wchp"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.herds(limit) },
 	},
 	{
 		ID: "heavy-watcher", Severity: Warning, Looks: "the paths that each session watches",
-		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: "ZOOKEEPER-706: older clients send them all in one message when they reconnect, and never succeed if it is too long",
+		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-706: older clients send them all in one message when they reconnect, and never succeed if it is too long",
 		Advice: "watch subtrees with addWatch, or fewer znodes", needs: []string{"wchp"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.heavyWatchers(limit) },
 	},
@@ -185,7 +185,7 @@ func (s *examination) heavyWatchers(limit int64) []evidence {
 	for path, sessions := range s.servers.watches {
 		for session := range sessions {
 			l := loads[session]
-			loads[session] = load{l.paths + 1, l.bytes + len(path) + recordBytes}
+			loads[session] = load{l.paths + 1, l.bytes + len(path) + lengthPrefixBytes}
 		}
 	}
 	var all []evidence

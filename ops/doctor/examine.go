@@ -34,8 +34,8 @@ type Finding struct {
 	More      int      `json:"more,omitempty"` // set on the last finding of a rule: the number of omitted ones
 }
 
-// maxFound is how many findings of a rule are kept.
-const maxFound = 1000
+// maxFindingsPerRule is how many findings of a rule are kept.
+const maxFindingsPerRule = 1000
 
 // Report is the result of an examination.
 type Report struct {
@@ -125,8 +125,8 @@ func (s *examination) report(r *Rule, where, what string) {
 		return
 	}
 	found := s.found[r.ID]
-	if len(found) == maxFound {
-		found[maxFound-1].More++
+	if len(found) == maxFindingsPerRule {
+		found[maxFindingsPerRule-1].More++
 		return
 	}
 	s.found[r.ID] = append(found, Finding{

@@ -24,7 +24,7 @@ var lockRules = []Rule{
 		ID: "blocked-lock", Severity: Critical, Looks: "the first znode in the queue of each lock and election",
 		when: "it belongs to no session, and clients wait behind it", Source: recipeGuide + ": a client holds the lock by an ephemeral znode",
 		hint: examineLock,
-		folder: func(_ *examination, f *folder, _ int64) string {
+		parent: func(_ *examination, f *parentZnode, _ int64) string {
 			if q := &f.queue; q.allowsSeveral || q.first == "" || q.owner != 0 || len(q.owners) == 0 {
 				return ""
 			}
@@ -39,9 +39,9 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "long-queue", Severity: Warning, Looks: "the clients in the queue of each lock",
-		when: "more than %s", limit: 50, show: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
+		when: "more than %s", limit: 50, formatLimit: formatNumber, Source: "a lock serves one client after the other: the last one waits for all",
 		Advice: "hold the lock for less time, or give each part of the work a lock of its own",
-		folder: func(_ *examination, f *folder, limit int64) string {
+		parent: func(_ *examination, f *parentZnode, limit int64) string {
 			if f.queue.allowsSeveral || f.queue.isElection || int64(len(f.queue.owners)) <= limit {
 				return ""
 			}
@@ -50,10 +50,10 @@ var lockRules = []Rule{
 	},
 	{
 		ID: "long-held-lock", Severity: Info, Looks: "the age of the first znode in the queue of each lock, when clients wait",
-		when: "more than %s", limit: 3600, show: formatAge, Source: "few jobs take so long; leaders of elections do",
+		when: "more than %s", limit: 3600, formatLimit: formatAge, Source: "few jobs take so long; leaders of elections do",
 		hint: showHolder,
-		folder: func(s *examination, f *folder, limit int64) string {
-			held := int64(s.Now.Sub(f.queue.since.Created()).Seconds())
+		parent: func(s *examination, f *parentZnode, limit int64) string {
+			held := int64(s.Now.Sub(f.queue.firstStat.Created()).Seconds())
 			if f.queue.allowsSeveral || f.queue.isElection || f.queue.owner == 0 || len(f.queue.owners) < 2 || held <= limit {
 				return ""
 			}
@@ -62,18 +62,18 @@ var lockRules = []Rule{
 	},
 }
 
-// queue is the queue of a lock or an election.
-type queue struct {
+// lockQueue is the queue of a lock or an election.
+type lockQueue struct {
 	first         string // the name of its first znode, or ""
 	owner         int64  // the session that owns the first znode, or 0
-	since         ops.Stat
+	firstStat     ops.Stat
 	owners        map[int64]bool // the sessions in the queue
 	allowsSeveral bool           // there may be several holders, as with a semaphore or read locks
 	isElection    bool           // the znode names identify the queue as an election
 }
 
 // add records a sequential child if its name is that of a lock contender.
-func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
+func (q *lockQueue) add(s *examination, path, name string, stat *ops.Stat) {
 	if s.InLine == nil {
 		return
 	}
@@ -86,7 +86,7 @@ func (q *queue) add(s *examination, path, name string, stat *ops.Stat) {
 	if q.first == "" || ops.BySequence(name, q.first) < 0 {
 		q.first = name
 		q.owner = stat.EphemeralOwner
-		q.since = *stat
+		q.firstStat = *stat
 	}
 	if stat.EphemeralOwner != 0 {
 		if q.owners == nil {
@@ -103,7 +103,7 @@ type lockWait struct {
 }
 
 // recordWaits adds an edge from each waiter to the holder in the wait-for graph.
-func (q *queue) recordWaits(s *examination, path string) {
+func (q *lockQueue) recordWaits(s *examination, path string) {
 	if q.allowsSeveral || q.isElection || q.owner == 0 || len(q.owners) < 2 {
 		return
 	}

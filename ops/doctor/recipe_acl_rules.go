@@ -17,15 +17,15 @@ const closeRecipe hints.Hint = "give its clients an identity and --default-acl, 
 // openRecipeRule gets its evidence from recipeACLs.
 var openRecipeRule = Rule{
 	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
-	when: "a recipe is open to every client below a znode that is not", Source: programmers + ", Access Control using ACLs: a child inherits nothing",
+	when: "a recipe is open to every client below a znode that is not", Source: programmersGuide + ", Access Control using ACLs: a child inherits nothing",
 	hint: closeRecipe,
 }
 
 // recipeACLs applies openRecipeRule. It reads ACLs in batches, and only for recipe znodes and their
 // ancestors.
 type recipeACLs struct {
-	scene *examination
-	conn  *ops.Conn
+	exam *examination
+	conn *ops.Conn
 
 	recipes  []recipeZnodes
 	reported string // path of the last recipe reported; recipes nested in it are skipped
@@ -36,12 +36,12 @@ type recipeZnodes []string
 
 func (r *recipeACLs) add(ctx context.Context, z *znode) error {
 	kinds := recipelayout.Recognize(z.children)
-	if _, beside := recipelayout.Beside(z.path); len(kinds) == 0 && beside == "" {
+	if _, beside := recipelayout.ParseSibling(z.path); len(kinds) == 0 && beside == "" {
 		return nil
 	}
 	znodes := recipeZnodes{z.path}
 	for _, kind := range kinds {
-		for _, name := range recipelayout.Folders(kind) {
+		for _, name := range recipelayout.ParentZnodes(kind) {
 			if slices.Contains(z.children, name) {
 				znodes = append(znodes, ops.Join(z.path, name))
 			}
@@ -63,8 +63,8 @@ func (r *recipeACLs) flush(ctx context.Context) error {
 		if r.reported != "" && zpath.Below(znodes[0], r.reported) {
 			continue
 		}
-		if what := openBelowClosed(znodes, acls); what != "" {
-			r.scene.report(&openRecipeRule, znodes[0], what)
+		if what := openBelowRestricted(znodes, acls); what != "" {
+			r.exam.report(&openRecipeRule, znodes[0], what)
 			r.reported = znodes[0]
 		}
 	}
@@ -92,16 +92,16 @@ func (r *recipeACLs) read(ctx context.Context) (map[string]ops.FoundACL, error) 
 	return acls, err
 }
 
-func openBelowClosed(znodes recipeZnodes, acls map[string]ops.FoundACL) string {
+func openBelowRestricted(znodes recipeZnodes, acls map[string]ops.FoundACL) string {
 	const use = wire.PermAll &^ wire.PermAdmin
 	isOpen := func(path string) bool { return ops.WorldPerms(acls[path].ACL)&use == use }
-	isClosed := func(path string) bool {
+	isRestricted := func(path string) bool {
 		return (len(acls[path].ACL) > 0 && !isOpen(path)) || errors.Is(acls[path].Err, ops.ErrNoAuth)
 	}
 	for _, path := range znodes {
 		for above := path; above != "/" && isOpen(path); {
 			above = ops.Parent(above)
-			if isClosed(above) {
+			if isRestricted(above) {
 				return path + " is open to every client, and " + above + " is not"
 			}
 		}

@@ -46,22 +46,22 @@ func (s *Severity) UnmarshalText(text []byte) error {
 
 // Rule describes one check.
 type Rule struct {
-	ID       string
-	Severity Severity
-	Looks    string // description of the data that the rule inspects
-	when     string // the condition for a finding; %s stands for the limit
-	limit    int64
-	show     func(int64) string // formats limit for when
-	Source   string             // reference or rationale for the threshold
-	Advice   string             // suggested fix
-	hint     hints.Hint         // template for Advice if it suggests a command; takes the finding's path
-	Deep     bool               // needs an extra request per znode, so it runs only with Options.Deep
-	needs    []string           // required server data, as named in health.Unseen.What
+	ID          string
+	Severity    Severity
+	Looks       string // description of the data that the rule inspects
+	when        string // the condition for a finding; %s stands for the limit
+	limit       int64
+	formatLimit func(int64) string // formats limit for when
+	Source      string             // reference or rationale for the threshold
+	Advice      string             // suggested fix
+	hint        hints.Hint         // template for Advice if it suggests a command; takes the finding's path
+	Deep        bool               // needs an extra request per znode, so it runs only with Options.Deep
+	needs       []string           // required server data, as named in health.Unseen.What
 
 	// At most one of these check functions is set. Its int64 argument is limit. It returns the evidence, which is
 	// empty if there is no problem.
 	znode    func(*examination, *znode, int64) string
-	folder   func(*examination, *folder, int64) string // called after the children were visited
+	parent   func(*examination, *parentZnode, int64) string // called after the children were visited
 	acl      func([]wire.ACL) string
 	ensemble func(*examination, int64) []evidence
 }
@@ -72,10 +72,10 @@ type evidence struct{ where, what string }
 
 // Threshold describes the condition under which the rule reports a finding.
 func (r *Rule) Threshold() string {
-	if r.show == nil {
+	if r.formatLimit == nil {
 		return r.when
 	}
-	return fmt.Sprintf(r.when, r.show(r.limit))
+	return fmt.Sprintf(r.when, r.formatLimit(r.limit))
 }
 
 // adviceAt returns the suggested fix for a finding, with where filled in if it is a path.

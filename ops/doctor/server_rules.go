@@ -25,19 +25,19 @@ const membersZnode = "/zookeeper/config"
 var serverRules = []Rule{
 	{
 		ID: "ensemble-down", Severity: Critical, Looks: "whether the servers form one ensemble that serves",
-		when: "clients cannot rely on it", Source: admins + ", Clustered (Multi-Server) Setup",
+		when: "clients cannot rely on it", Source: adminGuide + ", Clustered (Multi-Server) Setup",
 		hint:     showHealth,
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Down) },
 	},
 	{
 		ID: "server-trouble", Severity: Warning, Looks: "each server",
-		when: "it does not serve, or not fully", Source: admins + ", Supervision",
+		when: "it does not serve, or not fully", Source: adminGuide + ", Supervision",
 		hint:     showHealth,
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.troubles(health.Degraded) },
 	},
 	{
 		ID: "quorum-margin", Severity: Warning, Looks: "the voting servers that are in sync",
-		when: "the ensemble has 3 or more, and cannot lose another one", Source: admins + ", Clustered (Multi-Server) Setup: writes need a majority",
+		when: "the ensemble has 3 or more, and cannot lose another one", Source: adminGuide + ", Clustered (Multi-Server) Setup: writes need a majority",
 		Advice: "bring the missing servers back before any other is restarted", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
@@ -53,7 +53,7 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "no-redundancy", Severity: Info, Looks: "the number of voting servers",
-		when: "the loss of one stops the ensemble", Source: admins + ", Clustered (Multi-Server) Setup: it takes three to lose one",
+		when: "the loss of one stops the ensemble", Source: adminGuide + ", Clustered (Multi-Server) Setup: it takes three to lose one",
 		Advice: "run three servers in production", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
@@ -68,7 +68,7 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "even-voters", Severity: Warning, Looks: "the number of voting servers",
-		when: "it is even", Source: admins + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
+		when: "it is even", Source: adminGuide + ", Clustered (Multi-Server) Setup: the last one adds work and no safety",
 		Advice: "add a voting server, or make one an observer", needs: []string{membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence {
 			c := s.servers.census()
@@ -81,13 +81,13 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "config-drift", Severity: Warning, Looks: "the timeouts, the limits and the members that each server is configured with",
-		when: "servers differ", Source: admins + ", Things to Avoid: Inconsistent lists of servers",
+		when: "servers differ", Source: adminGuide + ", Things to Avoid: Inconsistent lists of servers",
 		Advice: "give all servers the same zoo.cfg, and restart those that differ, one after the other", needs: []string{"conf", "tickTime", membersZnode},
 		ensemble: func(s *examination, _ int64) []evidence { return s.servers.configDrift() },
 	},
 	{
 		ID: "mixed-versions", Severity: Warning, Looks: "the version of each server",
-		when: "servers differ", Source: admins + ": an upgrade replaces one server after the other, and then is done",
+		when: "servers differ", Source: adminGuide + ": an upgrade replaces one server after the other, and then is done",
 		Advice: "finish the upgrade", needs: []string{"srvr"},
 		ensemble: func(s *examination, _ int64) []evidence {
 			return differing("version", s.servers.collectValues(func(x *health.Server) string { return x.Version }))
@@ -101,25 +101,25 @@ var serverRules = []Rule{
 	},
 	{
 		ID: "slow-fsync", Severity: Warning, Looks: "how long each server takes to write its log to the disk, on average since its start",
-		when: "more than %s", limit: 100, show: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
+		when: "more than %s", limit: 100, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide: every write waits for it",
 		Advice: "give the log (dataLogDir) a disk of its own, and a fast one", needs: []string{"mntr", health.AvgFsync},
 		ensemble: overMetric(health.AvgFsync, "cnt_fsynctime"),
 	},
 	{
 		ID: "slow-requests", Severity: Warning, Looks: "how long the requests of each server take, on average since its start",
-		when: "more than %s", limit: 300, show: formatMillis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
+		when: "more than %s", limit: 300, formatLimit: formatMillis, Source: "ZooKeeper Monitor Guide", needs: []string{"srvr"},
 		hint:     showLoad,
 		ensemble: overMetric(health.AvgLatency, health.Received),
 	},
 	{
 		ID: "clock-skew", Severity: Warning, Looks: "the clocks of the servers",
-		when: "two differ by more than %s", limit: 1000, show: formatMillis, Source: "times of znodes, TTLs and logs come from these clocks",
+		when: "two differ by more than %s", limit: 1000, formatLimit: formatMillis, Source: "times of znodes, TTLs and logs come from these clocks",
 		Advice: "let all servers set their clocks by NTP", needs: []string{"cons"},
 		ensemble: func(s *examination, limit int64) []evidence { return s.servers.clockSkews(limit) },
 	},
 	{
 		ID: "zxid-rollover", Severity: Warning, Looks: "the transactions of this leader, which the lower half of the zxid counts",
-		when: "%s of 2^32", limit: 80, show: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
+		when: "%s of 2^32", limit: 80, formatLimit: formatPercent, Source: "ZOOKEEPER-1277: at the end of the counter the leader resigns",
 		Advice: "restart the leader when a short election hurts least", needs: []string{"srvr"},
 		ensemble: func(s *examination, limit int64) []evidence {
 			most := int64(0)
@@ -136,7 +136,7 @@ var serverRules = []Rule{
 
 // minEvents is the number of events needed for a meaningful average, since the first events after startup are
 // slow.
-const fewEvents = 1000
+const minEvents = 1000
 
 // overMetric returns a check that reports servers whose metric name, an average in milliseconds, exceeds the
 // limit. count is the metric that counts the events.
@@ -144,7 +144,7 @@ func overMetric(name, count string) func(*examination, int64) []evidence {
 	return func(s *examination, limit int64) []evidence {
 		var all []evidence
 		for _, x := range s.servers.picture().Servers {
-			if v := x.Metrics[name]; v > float64(limit) && x.Metrics[count] >= fewEvents {
+			if v := x.Metrics[name]; v > float64(limit) && x.Metrics[count] >= minEvents {
 				all = append(all, evidence{x.Address, formatMillis(int64(v))})
 			}
 		}
@@ -181,15 +181,15 @@ func setOf(ids []int64) quorum.Set {
 }
 
 // serverValue is a value reported by one server.
-type value struct{ server, text string }
+type serverValue struct{ server, text string }
 
 // collectValues returns the non-empty results of a function for each serving server.
-func (s *Servers) collectValues(valueOf func(*health.Server) string) []value {
-	var all []value
+func (s *Servers) collectValues(valueOf func(*health.Server) string) []serverValue {
+	var all []serverValue
 	for _, x := range s.picture().Servers {
 		if x.Err == nil {
 			if text := valueOf(&x); text != "" {
-				all = append(all, value{x.Address, text})
+				all = append(all, serverValue{x.Address, text})
 			}
 		}
 	}
@@ -197,8 +197,8 @@ func (s *Servers) collectValues(valueOf func(*health.Server) string) []value {
 }
 
 // differing returns evidence if not all values are the same.
-func differing(name string, all []value) []evidence {
-	if len(all) == 0 || !slices.ContainsFunc(all, func(v value) bool { return v.text != all[0].text }) {
+func differing(name string, all []serverValue) []evidence {
+	if len(all) == 0 || !slices.ContainsFunc(all, func(v serverValue) bool { return v.text != all[0].text }) {
 		return nil
 	}
 	parts := make([]string, len(all))
@@ -208,12 +208,12 @@ func differing(name string, all []value) []evidence {
 	return []evidence{{name, strings.Join(parts, ", ")}}
 }
 
-// shared are the keys of conf that must be the same on all servers.
-var shared = []string{"tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout", "maxClientCnxns"}
+// sharedConfKeys are the keys of conf that must be the same on all servers.
+var sharedConfKeys = []string{"tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout", "maxClientCnxns"}
 
 func (s *Servers) configDrift() []evidence {
 	var all []evidence
-	for _, key := range shared {
+	for _, key := range sharedConfKeys {
 		all = append(all, differing(key, s.collectValues(func(x *health.Server) string { return x.Conf[key] }))...)
 	}
 	if !s.picture().Drifts() {

@@ -20,12 +20,12 @@ type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
 
-	seen    *health.Picture             // result of Sample.Picture
-	listed  map[string]int              // how many watches each server has listed
-	began   time.Time                   // time just before the sample's sessions were opened
-	watches map[string]map[int64]bool   // the sessions that watch each path
-	digests map[string]map[int64]string // tree digests by server and zxid
-	unseen  map[string][]health.Unseen
+	cachedPicture *health.Picture             // result of Sample.Picture
+	listed        map[string]int              // how many watches each server has listed
+	began         time.Time                   // time just before the sample's sessions were opened
+	watches       map[string]map[int64]bool   // the sessions that watch each path
+	digests       map[string]map[int64]string // tree digests by server and zxid
+	unseen        map[string][]health.Unseen
 
 	certificates []certificate
 }
@@ -56,7 +56,7 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 				s.certificates = append(s.certificates, shown...)
 			})
 		}
-		for _, q := range questions {
+		for _, q := range serverQueries {
 			wg.Go(func() {
 				text, err := q.ask(ctx, &cfg, &x, deep)
 				mu.Lock()
@@ -76,17 +76,17 @@ func Ask(ctx context.Context, cfg health.Config, deep bool) *Servers {
 
 func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	return &Servers{
-		Sample: sample, seen: sample.Picture(), Verdict: verdict, began: sample.Time, listed: make(map[string]int),
+		Sample: sample, cachedPicture: sample.Picture(), Verdict: verdict, began: sample.Time, listed: make(map[string]int),
 		watches: make(map[string]map[int64]bool), digests: make(map[string]map[int64]string), unseen: make(map[string][]health.Unseen),
 	}
 }
 
 // picture returns the sample with one entry per server.
 func (s *Servers) picture() *health.Picture {
-	if s.seen == nil {
+	if s.cachedPicture == nil {
 		return s.Sample.Picture() // s was not created by Ask
 	}
-	return s.seen
+	return s.cachedPicture
 }
 
 // omittedMetrics returns the metrics and settings missing from a server's replies. ZooKeeper 3.4 and
@@ -114,7 +114,7 @@ type serverQuery struct {
 	read          func(s *Servers, server, text string) error
 }
 
-var questions = []serverQuery{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
+var serverQueries = []serverQuery{{"wchp", "watches_by_path", (*Servers).readWatches}, {"hash", "hash", (*Servers).readDigests}}
 
 // maxWatches is the maximum number of watches that a server is asked to list, except in a deep examination.
 const maxWatches = 200_000
@@ -136,7 +136,7 @@ func (q *serverQuery) ask(ctx context.Context, cfg *health.Config, x *health.Ser
 	return string(answer), err
 }
 
-var errForeign = errors.New("the answer is not ZooKeeper's")
+var errNotZooKeeper = errors.New("the answer is not ZooKeeper's")
 
 func (s *Servers) recordWatch(server, path string, session int64) {
 	s.listed[server]++
@@ -172,7 +172,7 @@ func (s *Servers) readWatches(server, text string) error {
 		case strings.HasPrefix(line, "/"):
 			path = line
 		case path == "" || !watcher || err != nil:
-			return errForeign
+			return errNotZooKeeper
 		default:
 			s.recordWatch(server, path, int64(session))
 		}
@@ -205,7 +205,7 @@ func (s *Servers) readDigests(server, text string) error {
 		id, sum, ok := strings.Cut(line, ": ")
 		zxid, err := strconv.ParseUint(id, 16, 64)
 		if !ok || err != nil {
-			return errForeign
+			return errNotZooKeeper
 		}
 		all[int64(zxid)] = sum
 	}

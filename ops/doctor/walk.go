@@ -17,14 +17,14 @@ type znode struct {
 	children []string
 }
 
-// folder is a znode with a summary of its children.
-type folder struct {
+// parentZnode is a znode with a summary of its children.
+type parentZnode struct {
 	znode
 
-	old   int   // sequential, persistent znodes that are older than oldAge
-	after int64 // lowest sequence counter that exceeds all its persistent children's numbers
-	queue queue
-	kept  bool // a well-known application cleans up its children
+	oldSequentials int   // sequential, persistent znodes that are older than oldAge
+	minCounter     int64 // lowest sequence counter that exceeds all its persistent children's numbers
+	queue          lockQueue
+	appManaged     bool // a well-known application cleans up its children
 }
 
 // sessionEphemerals summarizes a session's ephemeral znodes and the locks that it waits for.
@@ -39,20 +39,20 @@ type sessionEphemerals struct {
 // have been visited.
 func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 	var failures ops.Failures
-	var open []*folder // stack of parent znodes whose children are still being visited
-	leave := func(depth int) {
+	var open []*parentZnode // stack of parent znodes whose children are still being visited
+	popTo := func(depth int) {
 		for len(open) > 0 && open[len(open)-1].depth >= depth {
-			s.leaveFolder(open[len(open)-1])
+			s.finishParent(open[len(open)-1])
 			open = open[:len(open)-1]
 		}
 	}
-	acls := aclReader{scene: s, conn: conn, failures: &failures}
-	recipes := recipeACLs{scene: s, conn: conn}
+	acls := aclReader{exam: s, conn: conn, failures: &failures}
+	recipes := recipeACLs{exam: s, conn: conn}
 	for v, err := range conn.Scan(ctx, cmp.Or(s.Root, "/"), ops.ScanOptions{Stat: true}) {
 		if err != nil {
 			return err
 		}
-		leave(v.Depth)
+		popTo(v.Depth)
 		s.znodes++
 		if v.Err != nil {
 			failures = append(failures, &ops.Error{Op: "doctor", Path: v.Path, Err: v.Err})
@@ -66,13 +66,13 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 		if err := recipes.add(ctx, &z); err != nil {
 			return err
 		}
-		var parent *folder
+		var parent *parentZnode
 		if len(open) > 0 {
 			parent = open[len(open)-1]
 			parent.add(s, &z)
 		}
 		if len(v.Children) > 0 {
-			open = append(open, &folder{znode: z, kept: isKeptByApplication(&z, parent)})
+			open = append(open, &parentZnode{znode: z, appManaged: isAppManaged(&z, parent)})
 		}
 		if s.Deep {
 			if err := acls.add(ctx, v.Path); err != nil {
@@ -80,7 +80,7 @@ func (s *examination) walk(ctx context.Context, conn *ops.Conn) error {
 			}
 		}
 	}
-	leave(0)
+	popTo(0)
 	if err := recipes.flush(ctx); err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (s *examination) visit(z *znode) {
 	if owner := z.stat.EphemeralOwner; owner != 0 {
 		h := s.ephemeralsOf(owner)
 		h.znodes++
-		h.bytes += len(z.path) + recordBytes
+		h.bytes += len(z.path) + lengthPrefixBytes
 		h.example = z.path
 	}
 	for i := range s.rules {
@@ -104,8 +104,8 @@ func (s *examination) visit(z *znode) {
 	}
 }
 
-// recordBytes is the size of the length prefix of a string in a list.
-const recordBytes = 4
+// lengthPrefixBytes is the size of the length prefix of a string in a list.
+const lengthPrefixBytes = 4
 
 func (s *examination) ephemeralsOf(session int64) *sessionEphemerals {
 	h := s.sessions[session]
@@ -116,27 +116,27 @@ func (s *examination) ephemeralsOf(session int64) *sessionEphemerals {
 	return h
 }
 
-func (s *examination) leaveFolder(f *folder) {
+func (s *examination) finishParent(f *parentZnode) {
 	f.queue.recordWaits(s, f.path)
 	for i := range s.rules {
-		if r := &s.rules[i]; r.folder != nil {
-			s.report(r, f.path, r.folder(s, f, r.limit))
+		if r := &s.rules[i]; r.parent != nil {
+			s.report(r, f.path, r.parent(s, f, r.limit))
 		}
 	}
 }
 
 // add updates the parent's summary with one child.
-func (f *folder) add(s *examination, child *znode) {
+func (f *parentZnode) add(s *examination, child *znode) {
 	name := child.path[strings.LastIndexByte(child.path, '/')+1:]
 	if !sequence.InName(name) {
 		return
 	}
 	if after := sequence.After(name); after > 0 && child.stat.EphemeralOwner == 0 {
 		if !strings.Contains(f.path, "/overseer/") { // the users of Solr choose these names
-			f.after = max(f.after, after)
+			f.minCounter = max(f.minCounter, after)
 		}
-		if !f.kept && s.Now.Sub(child.stat.Created()) > oldAge {
-			f.old++
+		if !f.appManaged && s.Now.Sub(child.stat.Created()) > oldAge {
+			f.oldSequentials++
 		}
 	}
 	f.queue.add(s, f.path, name, &child.stat)
@@ -147,7 +147,7 @@ const aclBatch = 1000
 
 // aclReader reads ACLs in batches and applies the ACL rules to them.
 type aclReader struct {
-	scene    *examination
+	exam     *examination
 	conn     *ops.Conn
 	failures *ops.Failures
 	paths    []string
@@ -172,9 +172,9 @@ func (a *aclReader) flush(ctx context.Context) error {
 			}
 			continue
 		}
-		for j := range a.scene.rules {
-			if r := &a.scene.rules[j]; r.acl != nil {
-				a.scene.report(r, a.paths[i], r.acl(found.ACL))
+		for j := range a.exam.rules {
+			if r := &a.exam.rules[j]; r.acl != nil {
+				a.exam.report(r, a.paths[i], r.acl(found.ACL))
 			}
 		}
 	}

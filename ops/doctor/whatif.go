@@ -90,7 +90,7 @@ func (s *Servers) Lost(names string) (*Loss, error) {
 		l.unknownIf(true, "voters", "left", "spare", "elects", "moving", "stay", "expiring")
 		return l, nil
 	}
-	v, err := findVictims(p, names)
+	v, err := findLostServers(p, names)
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +188,7 @@ type lostServers struct {
 	names     []string
 }
 
-func findVictims(p *health.Picture, names string) (*lostServers, error) {
+func findLostServers(p *health.Picture, names string) (*lostServers, error) {
 	v := &lostServers{members: make(quorum.Set), addresses: make(map[string]bool)}
 	for name := range strings.SplitSeq(names, ",") {
 		asked := v.addAsked(p, name)

@@ -18,8 +18,8 @@ const (
 )
 
 const (
-	programmers = "ZooKeeper Programmer's Guide"
-	admins      = "ZooKeeper Administrator's Guide"
+	programmersGuide = "ZooKeeper Programmer's Guide"
+	adminGuide       = "ZooKeeper Administrator's Guide"
 )
 
 // oldAge is the age after which a persistent sequential znode is considered leaked.
@@ -28,7 +28,7 @@ const oldAge = 7 * 24 * time.Hour
 var znodeRules = []Rule{
 	{
 		ID: "large-znode", Severity: Warning, Looks: "the data of each znode",
-		when: "more than %s", limit: 100_000, show: formatBytes, Source: programmers + ", Data Access: znodes are for kilobytes",
+		when: "more than %s", limit: 100_000, formatLimit: formatBytes, Source: programmersGuide + ", Data Access: znodes are for kilobytes",
 		Advice: "keep the data elsewhere, and its address in the znode",
 		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.DataLength) <= limit {
@@ -39,13 +39,13 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "near-maxbuffer", Severity: Critical, Looks: "the replies that hold a znode's data or the names of its children",
-		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: admins + ", jute.maxbuffer: clients and servers refuse longer messages",
+		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: adminGuide + ", jute.maxbuffer: clients and servers refuse longer messages",
 		Advice: "divide the znode, or keep its data elsewhere, before it cannot be read any more; a higher jute.maxbuffer must be the same on all servers and clients",
 		znode:  nearMaxBuffer,
 	},
 	{
 		ID: "many-children", Severity: Warning, Looks: "the number of children of each znode",
-		when: "more than %s", limit: 10_000, show: formatNumber, Source: admins + ", jute.maxbuffer: the list of children is one message",
+		when: "more than %s", limit: 10_000, formatLimit: formatNumber, Source: adminGuide + ", jute.maxbuffer: the list of children is one message",
 		Advice: "spread them over several parents",
 		znode: func(_ *examination, z *znode, limit int64) string {
 			if int64(z.stat.NumChildren) <= limit {
@@ -56,30 +56,30 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "leaked-sequentials", Severity: Warning, Looks: "persistent sequential znodes that are older than 7 days",
-		when: "more than %s below one parent", limit: 100, show: formatNumber, Source: programmers + ", Sequence Nodes: no server deletes persistent ones",
+		when: "more than %s below one parent", limit: 100, formatLimit: formatNumber, Source: programmersGuide + ", Sequence Nodes: no server deletes persistent ones",
 		hint: listOld,
-		folder: func(_ *examination, f *folder, limit int64) string {
-			if int64(f.old) <= limit {
+		parent: func(_ *examination, f *parentZnode, limit int64) string {
+			if int64(f.oldSequentials) <= limit {
 				return ""
 			}
-			return formatNumber(int64(f.old)) + " old sequential znodes"
+			return formatNumber(int64(f.oldSequentials)) + " old sequential znodes"
 		},
 	},
 	{
 		ID: "counter-overflow", Severity: Warning, Looks: "the number of children ever created, which sequence numbers count, and the version of the data",
-		when: "%s of 2^31", limit: 80, show: formatPercent, Source: programmers + ", Sequence Nodes: the counter is a signed int of 4 bytes",
+		when: "%s of 2^31", limit: 80, formatLimit: formatPercent, Source: programmersGuide + ", Sequence Nodes: the counter is a signed int of 4 bytes",
 		Advice: "when it is not in use, save its value and children, and create it anew: its counters start again at 0",
 		znode:  nearOverflow,
 	},
 	{
 		ID: "counter-behind", Severity: Warning, Looks: "the sequence counter of each znode, and the numbers of its persistent children",
-		when: "a new child would not get the highest number", Source: programmers + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
+		when: "a new child would not get the highest number", Source: programmersGuide + ", Sequence Nodes: the parent counts, and a new parent starts at 0",
 		hint:   advanceCounter,
-		folder: counterBehind,
+		parent: counterBehind,
 	},
 	{
 		ID: "heavy-session", Severity: Critical, Looks: "the paths of the ephemeral znodes of each session",
-		when: "%s of jute.maxbuffer", limit: 80, show: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
+		when: "%s of jute.maxbuffer", limit: 80, formatLimit: formatPercent, Source: "Apache ZooKeeper 3.6 and later: the end of a session is one transaction that names them all",
 		Advice: "spread the ephemeral znodes over several sessions, or give them shorter paths",
 		ensemble: func(s *examination, limit int64) []evidence {
 			return s.eachSession(func(h *sessionEphemerals) string {
@@ -92,7 +92,7 @@ var znodeRules = []Rule{
 	},
 	{
 		ID: "open-acl", Severity: Info, Looks: "the ACL of each znode", Deep: true,
-		when: "every client may change the znode", Source: programmers + ", Access Control using ACLs",
+		when: "every client may change the znode", Source: programmersGuide + ", Access Control using ACLs",
 		hint: restrictZnode,
 		acl: func(acl []wire.ACL) string {
 			for _, e := range acl {
@@ -114,7 +114,7 @@ func (s *examination) nearBuffer(size int, part int64) bool {
 func nearMaxBuffer(s *examination, z *znode, limit int64) string {
 	names := 0
 	for _, name := range z.children {
-		names += len(name) + recordBytes
+		names += len(name) + lengthPrefixBytes
 	}
 	of := func(size int, what string) string {
 		return fmt.Sprintf("%s of %s, %d %% of %s", formatBytes(int64(size)), what, size*100/s.MaxBuffer, formatBytes(int64(s.MaxBuffer)))
@@ -140,11 +140,11 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 	return ""
 }
 
-func counterBehind(_ *examination, f *folder, _ int64) string {
+func counterBehind(_ *examination, f *parentZnode, _ int64) string {
 	next := sequence.Next(f.stat)
 	name := ops.Base(f.path)
-	if next >= f.after || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // a queue names these children after its entries
+	if next >= f.minCounter || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // a queue names these children after its entries
 		return ""
 	}
-	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.after-1)
+	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.minCounter-1)
 }

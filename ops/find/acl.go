@@ -16,7 +16,7 @@ import (
 func (f *Filter) ACL(entry string) error {
 	wanted, err := ops.ParseACL(entry)
 	if err == nil {
-		f.wanted = append(f.wanted, wanted)
+		f.requiredACL = append(f.requiredACL, wanted)
 	}
 	return err
 }
@@ -63,11 +63,11 @@ func (f *Filter) byACL(ctx context.Context, conn *ops.Conn, visits iter.Seq2[ops
 }
 
 // matchesACL checks the ACL conditions for a znode. An unreadable ACL never matches.
-func (f *Filter) matchesACL(v ops.Visit, acl []wire.ACL, unread error) bool {
+func (f *Filter) matchesACL(v ops.Visit, acl []wire.ACL, readErr error) bool {
 	grantsWanted := func(f *Filter) bool {
-		return !slices.ContainsFunc(f.wanted, func(e wire.ACL) bool { return !grants(acl, e) })
+		return !slices.ContainsFunc(f.requiredACL, func(e wire.ACL) bool { return !grants(acl, e) })
 	}
-	return unread == nil && grantsWanted(f) && !slices.ContainsFunc(f.excluded, func(other *Filter) bool {
+	return readErr == nil && grantsWanted(f) && !slices.ContainsFunc(f.excluded, func(other *Filter) bool {
 		return grantsWanted(other) && other.matchesWithoutACL(v.Path, &v.Stat, v.Err)
 	})
 }

@@ -23,19 +23,19 @@ import (
 type Filter struct {
 	AdminPort int // AdminServer port for looking up sessions by client address; see [ops.Conn.Clients]
 
-	byPath    []func(path string) bool
-	byStat    []func(*ops.Stat) bool
-	wanted    []wire.ACL
-	addresses []owner
-	excluded  []*Filter
-	minDepth  int
-	maxDepth  *int     // nil means no limit
-	selectors []string // source text of the path conditions
+	byPath      []func(path string) bool
+	byStat      []func(*ops.Stat) bool
+	requiredACL []wire.ACL
+	addresses   []owner
+	excluded    []*Filter
+	minDepth    int
+	maxDepth    *int     // nil means no limit
+	selectors   []string // source text of the path conditions
 }
 
 // SelectsAll reports whether f lacks a positive condition. Catch-all patterns such as "*", depth limits and
 // negations do not count.
-func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.wanted) == 0 }
+func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.requiredACL) == 0 }
 
 // Name requires a name that matches a shell glob.
 func (f *Filter) Name(text string) error {
@@ -148,7 +148,7 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 // znodes.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
-	opts.HideKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(f.selectors...)
+	opts.HideKeepers = opts.HideKeepers && !recipelayout.MentionsPlaceholder(f.selectors...)
 	if f.maxDepth != nil {
 		opts.Depth = max(1, *f.maxDepth) // 0 would mean no limit
 	}
@@ -168,7 +168,7 @@ func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts 
 			}
 		}
 	}
-	if !f.anyPart(func(f *Filter) bool { return len(f.wanted) > 0 }) {
+	if !f.anyPart(func(f *Filter) bool { return len(f.requiredACL) > 0 }) {
 		return found
 	}
 	return f.byACL(ctx, conn, found, failures)
@@ -184,19 +184,19 @@ func (f *Filter) isAtDepth(depth int) bool {
 }
 
 // matchesWithoutACL checks all conditions but the ACL. An unreadable znode has no Stat to check.
-func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, unread error) bool {
+func (f *Filter) matchesWithoutACL(path string, stat *ops.Stat, readErr error) bool {
 	for _, holds := range f.byPath {
 		if !holds(path) {
 			return false
 		}
 	}
 	for _, holds := range f.byStat {
-		if unread != nil || !holds(stat) {
+		if readErr != nil || !holds(stat) {
 			return false
 		}
 	}
 	for _, other := range f.excluded {
-		if (unread != nil && len(other.byStat) > 0) || (len(other.wanted) == 0 && other.matchesWithoutACL(path, stat, unread)) {
+		if (readErr != nil && len(other.byStat) > 0) || (len(other.requiredACL) == 0 && other.matchesWithoutACL(path, stat, readErr)) {
 			return false
 		}
 	}

@@ -110,7 +110,7 @@ func shortName(below string) string {
 }
 
 // isEditorBackup reports whether a file is named like a backup made by an editor or merge tool.
-func isLeftover(file string) bool {
+func isEditorBackup(file string) bool {
 	if strings.HasSuffix(file, "~") || (strings.HasPrefix(file, "#") && strings.HasSuffix(file, "#")) {
 		return true
 	}
@@ -118,7 +118,7 @@ func isLeftover(file string) bool {
 }
 
 // znodeOf returns the name of the znode that a file or directory stands for.
-func (l *lists) znodeOf(file string) (string, error) {
+func (l *metadata) znodeOf(file string) (string, error) {
 	if name, ok := l.longNames[file]; ok {
 		return name, nil
 	}

@@ -19,7 +19,7 @@ type nestedCopy struct {
 }
 
 // isExportDir reports whether a directory listing belongs to an export directory, possibly an unfinished one.
-func describesCopy(files []fs.DirEntry) bool {
+func isExportDir(files []fs.DirEntry) bool {
 	return slices.ContainsFunc(files, func(e fs.DirEntry) bool { return IsRecord(e.Name()) || isStaged(e) })
 }
 
@@ -37,18 +37,18 @@ func (f *Folder) addNested(dir *os.Root, name, znode string) error {
 		return err
 	}
 	for below, acl := range inner.acls {
-		f.lists.acls[znode+below] = acl
+		f.metadata.acls[znode+below] = acl
 	}
 	for below, meta := range inner.meta {
-		f.lists.meta[znode+below] = meta
+		f.metadata.meta[znode+below] = meta
 	}
 	for below, why := range inner.missing {
-		f.lists.markMissing(znode+below, why)
+		f.metadata.markMissing(znode+below, why)
 	}
 	for file := range inner.ephemeral {
-		f.lists.ephemeral[path.Join(name, file)] = true
+		f.metadata.ephemeral[path.Join(name, file)] = true
 	}
-	maps.Copy(f.lists.longNames, inner.longNames)
+	maps.Copy(f.metadata.longNames, inner.longNames)
 	f.nested[znode] = nestedCopy{dir: name, origin: owner, ignored: inner.ignored}
 	return nil
 }

@@ -30,7 +30,7 @@ func Preview(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) ([
 		defer dirs.Close()
 		files = filetree.Record(&filetree.Disk{Dirs: dirs})
 	}
-	if _, err := replaceContent(filetree.KeepApart(files, dir), znode, znodes); err != nil {
+	if _, err := replaceContent(filetree.DetectCollisions(files, dir), znode, znodes); err != nil {
 		return nil, err
 	}
 	recorded, err := files.Changes()

@@ -49,11 +49,11 @@ type Folder struct {
 	// MaxValue is the maximum file size in bytes. Zero means [ops.MaxRequest].
 	MaxValue int
 
-	dirs   *Dirs
-	path   string // from the directory's own Owner file
-	origin string
-	lists  *lists
-	nested map[string]nestedCopy // nested exports found so far, keyed by znode path
+	dirs     *Dirs
+	path     string // from the directory's own Owner file
+	origin   string
+	metadata *metadata
+	nested   map[string]nestedCopy // nested exports found so far, keyed by znode path
 }
 
 // Open opens an export directory. A subdirectory of an export inherits the ACLs, counters and omissions
@@ -65,7 +65,7 @@ func Open(dir string) (*Folder, error) {
 		return nil, err
 	}
 	f := &Folder{dirs: &Dirs{Top: top}, nested: make(map[string]nestedCopy)}
-	f.path, f.lists, err = readRecords(top)
+	f.path, f.metadata, err = readRecords(top)
 	if f.origin = f.path; err == nil {
 		err = f.inherit(dir)
 	}
@@ -78,7 +78,7 @@ func Open(dir string) (*Folder, error) {
 
 // readRecords reads the metadata files. owner is the path in the [Owner] file, or "" if there is no such
 // file.
-func readRecords(top *os.Root) (owner string, l *lists, err error) {
+func readRecords(top *os.Root) (owner string, l *metadata, err error) {
 	text, err := top.ReadFile(Owner)
 	switch {
 	case err == nil:
@@ -93,7 +93,7 @@ func readRecords(top *os.Root) (owner string, l *lists, err error) {
 			return "", nil, &Error{staged, errUnfinished}
 		}
 	}
-	l, err = readLists(top)
+	l, err = readMetadata(top)
 	if err == nil && l.missing[""] == Unfinished {
 		err = &Error{Missing, errUnfinished}
 	}
@@ -118,7 +118,7 @@ func (f *Folder) Path() string { return f.path }
 func (f *Folder) Origin() string { return f.origin }
 
 // Chroot returns the chroot that [Folder.Origin] is relative to, or "" if none is recorded.
-func (f *Folder) Chroot() string { return f.lists.chroot }
+func (f *Folder) Chroot() string { return f.metadata.chroot }
 
 // Znodes yields the znodes in name order, parents before children. Iteration stops after an error, which is
 // an [Error].
@@ -134,8 +134,8 @@ func (f *Folder) Znodes() iter.Seq2[Znode, error] {
 		if !f.visit(use, entry{name: "."}, "") {
 			return
 		}
-		for _, znode := range slices.Sorted(maps.Keys(f.lists.acls)) {
-			if !used[znode] && !f.lists.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
+		for _, znode := range slices.Sorted(maps.Keys(f.metadata.acls)) {
+			if !used[znode] && !f.metadata.isMissing(znode) { // the file may have been renamed, which would leave its znode unrestricted
 				file, below := f.nearestACLs(znode)
 				yield(Znode{}, &Error{file, fmt.Errorf("%q has an ACL but no file: correct the path, or delete the line", below)})
 				return
@@ -167,7 +167,7 @@ func (f *Folder) visit(yield func(Znode, error) bool, e entry, znode string) boo
 
 // load reads a znode and lists its children.
 func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err error) {
-	if why := f.lists.missing[znode]; why != "" {
+	if why := f.metadata.missing[znode]; why != "" {
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
 	value := e.name
@@ -179,12 +179,12 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
-	if why := f.lists.missing[znode]; why != "" { // check again: list may have loaded a nested export's metadata
+	if why := f.metadata.missing[znode]; why != "" { // check again: list may have loaded a nested export's metadata
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
-	z = Znode{Path: znode, ACL: f.lists.acls[znode], Meta: f.lists.meta[znode], Ephemeral: e.file && f.lists.ephemeral[e.name]}
+	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.file && f.metadata.ephemeral[e.name]}
 	if znode == "" {
-		z.Ignored = f.lists.ignored
+		z.Ignored = f.metadata.ignored
 	} else if n := f.nested[znode]; len(n.ignored) > 0 {
 		z.Ignored, z.Origin = n.ignored, n.origin
 	}
@@ -194,8 +194,8 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 		}
 	}
 	z.Null = z.Null && len(z.Data) == 0
-	if absent := f.lists.absent[znode]; len(absent) > 0 {
-		children = slices.DeleteFunc(children, func(c entry) bool { return f.lists.missing[znode+"/"+c.znode] != "" })
+	if absent := f.metadata.absent[znode]; len(absent) > 0 {
+		children = slices.DeleteFunc(children, func(c entry) bool { return f.metadata.missing[znode+"/"+c.znode] != "" })
 		for _, name := range absent {
 			children = append(children, entry{znode: name})
 		}
@@ -222,7 +222,7 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 	if err = errors.Join(err, open.Close()); err != nil {
 		return nil, "", err
 	}
-	if znode != "" && describesCopy(files) {
+	if znode != "" && isExportDir(files) {
 		if err := f.addNested(dir, name, znode); err != nil {
 			return nil, "", err
 		}
@@ -244,10 +244,10 @@ func (f *Folder) list(name, znode string) (list []entry, value string, err error
 		case !e.file && !file.IsDir():
 			return nil, "", &Error{e.name, errors.New("it is neither a file nor a directory")}
 		}
-		if e.znode, err = f.lists.znodeOf(file.Name()); err != nil {
+		if e.znode, err = f.metadata.znodeOf(file.Name()); err != nil {
 			return nil, "", &Error{e.name, fmt.Errorf("invalid znode name: %w", err)}
 		}
-		if f.Leftover != nil && e.file && isLeftover(file.Name()) {
+		if f.Leftover != nil && e.file && isEditorBackup(file.Name()) {
 			f.Leftover(e.name)
 		}
 		list = append(list, e)

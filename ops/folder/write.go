@@ -52,7 +52,7 @@ func onDisk(dir string, f func(filetree.Target) (int, error)) (int, error) {
 	}
 	dirs := &Dirs{Top: top}
 	defer dirs.Close()
-	return f(filetree.KeepApart(filetree.Disk{Dirs: dirs}, dir))
+	return f(filetree.DetectCollisions(filetree.Disk{Dirs: dirs}, dir))
 }
 
 func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n int, err error) {
@@ -62,26 +62,26 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 		return onDisk(dir, func(files filetree.Target) (int, error) { return replaceContent(files, znode, znodes) })
 	}
 	dir = filepath.Clean(dir)
-	made, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*") // mode 0700: values may be secrets
+	tempDir, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*") // mode 0700: values may be secrets
 	if err != nil {
 		return 0, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, os.RemoveAll(made))
+			err = errors.Join(err, os.RemoveAll(tempDir))
 		}
 	}()
-	n, err = onDisk(made, func(files filetree.Target) (int, error) { return fill(files, ".", znode, znodes) })
+	n, err = onDisk(tempDir, func(files filetree.Target) (int, error) { return fill(files, ".", znode, znodes) })
 	if err != nil {
 		return 0, err
 	}
-	return n, os.Rename(made, dir)
+	return n, os.Rename(tempDir, dir)
 }
 
 // fill writes the znodes and the metadata files into an empty directory.
 func fill(files filetree.Target, dir, znode string, znodes iter.Seq2[Znode, error]) (int, error) {
 	w := writer{files: files, dir: dir, top: znode, missing: make(map[string]Absence)}
-	err := w.all(znodes)
+	err := w.writeAll(znodes)
 	records := map[string][]byte{Owner: []byte(znode + "\n"), ACLs: w.acls.Bytes(), Metadata: w.meta.Bytes(), Missing: missingLines(w.missing)}
 	if w.chroot != "" {
 		records[chrootFile] = []byte(w.chroot + "\n")
@@ -106,7 +106,7 @@ type writer struct {
 	n       int
 }
 
-func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
+func (w *writer) writeAll(znodes iter.Seq2[Znode, error]) error {
 	var last *Znode // written one step late, because it is a directory only if the next znode is its child
 	for z, err := range znodes {
 		if err != nil {
@@ -134,7 +134,7 @@ func (w *writer) all(znodes iter.Seq2[Znode, error]) error {
 
 func (w *writer) put(z Znode, hasChildren bool) error {
 	err := w.putFiles(z, hasChildren)
-	bad, ok := errors.AsType[*filetree.SpellingError](err)
+	bad, ok := errors.AsType[*filetree.NameCollisionError](err)
 	if !ok {
 		return err
 	}

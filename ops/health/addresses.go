@@ -21,14 +21,14 @@ type origin struct {
 
 const (
 	// lookupTimeout limits DNS lookups. A name that takes longer is dialled and compared unresolved.
-	lookUpTime = time.Second
+	lookupTimeout = time.Second
 	// maxDiscovered limits discovery to the number of server IDs that fit in the top byte of a session ID.
 	maxDiscovered = 256
 )
 
 // resolve looks up host names and adds the results to the Monitor's cache.
 func (m *Monitor) resolve(ctx context.Context, names []string) {
-	ctx, cancel := context.WithTimeout(ctx, min(lookUpTime, m.cfg.Ensemble.ConnectTimeout/4))
+	ctx, cancel := context.WithTimeout(ctx, min(lookupTimeout, m.cfg.Ensemble.ConnectTimeout/4))
 	defer cancel()
 	hosts := make(quorum.Hosts)
 	maps.Copy(hosts, m.next.hosts)

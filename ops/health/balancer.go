@@ -11,43 +11,43 @@ import (
 
 const (
 	// probeInterval is how often the servers behind a load balancer are rediscovered.
-	probePause = 10 * time.Second
+	probeInterval = 10 * time.Second
 	// maxProbes limits the sessions that one sample opens at one address.
 	maxProbes = 32
 )
 
-var errShared = errors.New("the address leads to several servers; --discover asks each of them")
+var errLoadBalanced = errors.New("the address leads to several servers; --discover asks each of them")
 
 // detectBalancer checks whether the address is a load balancer, by opening more sessions and comparing the
 // server IDs in their session IDs. It probes only if there are fewer addresses than voters, or the last
 // sample was contradictory.
 func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
-	if s.Members == nil || t.origin.discovered || s.Conf[keeperID] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
+	if s.Members == nil || t.origin.discovered || s.Conf[clickHouseIDKey] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
 		return
 	}
-	first := t.settled.probed.IsZero() && (r.named < s.Members.Voters() || r.suspect)
-	reprobe := len(t.settled.behind) > 1 && time.Since(t.settled.probed) > probePause
+	first := t.cached.probed.IsZero() && (r.named < s.Members.Voters() || r.suspect)
+	reprobe := len(t.cached.behind) > 1 && time.Since(t.cached.probed) > probeInterval
 	if first || reprobe {
-		t.settled.behind = t.findBehind(ctx, s)
-		t.settled.probed = time.Now()
+		t.cached.behind = t.findBackends(ctx, s)
+		t.cached.probed = time.Now()
 	}
-	if len(t.settled.behind) < 2 {
+	if len(t.cached.behind) < 2 {
 		return
 	}
 	// Discard the per-server data: each four-letter word used a separate connection, which may have reached
 	// any backend.
-	s.Behind = t.settled.behind
+	s.Behind = t.cached.behind
 	s.Role, s.Zxid, s.Version, s.Metrics = "", 0, "", make(Metrics)
 	for _, word := range []string{"srvr", "mntr", "conf", "cons", "wchc"} {
 		if !slices.ContainsFunc(s.Unseen, func(u Unseen) bool { return u.What == word }) {
-			s.Unseen = appendUnseen(s.Unseen, word, errShared)
+			s.Unseen = appendUnseen(s.Unseen, word, errLoadBalanced)
 		}
 	}
 }
 
 // findBackends returns the IDs of the servers behind the address. It opens sessions until it has seen all
 // members, or several attempts in a row find no new server.
-func (t *target) findBehind(ctx context.Context, s *Server) []int64 {
+func (t *target) findBackends(ctx context.Context, s *Server) []int64 {
 	members := len(s.Members.Servers)
 	met := quorum.Set{s.ID: true}
 	ids := []int64{s.ID}

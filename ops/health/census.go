@@ -32,7 +32,7 @@ func newCensus() *quorum.Census {
 func (p *Picture) countMembers() {
 	c := newCensus()
 	c.Quorum = p.Members.quorum()
-	seen := p.seen()
+	seen := p.servingIDs()
 	for _, m := range p.Members.Servers {
 		c.Members = append(c.Members, m.ID)
 		c.Leaders[m.ID] = true
@@ -63,7 +63,7 @@ func (p *Picture) countMembers() {
 	}
 	p.Missing = slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return seen[id] || asked[id] })
 	p.unplaced = min(c.Unplaced, len(p.Missing))
-	p.askLeader(c)
+	p.addLeaderInfo(c)
 	p.Census = c
 }
 
@@ -94,7 +94,7 @@ func isDown(x *Server) bool {
 }
 
 // addLeaderInfo records in c which member is the leader, and how many voters it reports as in sync.
-func (p *Picture) askLeader(c *quorum.Census) {
+func (p *Picture) addLeaderInfo(c *quorum.Census) {
 	leaders := slices.DeleteFunc(p.serving(), func(x Server) bool { return x.Role != Leader || p.isOfOtherEnsemble(&x) })
 	if len(leaders) == 1 {
 		if id, known := leaders[0].Member(); known {
@@ -106,11 +106,11 @@ func (p *Picture) askLeader(c *quorum.Census) {
 		return
 	}
 	followers := leaders[i].Metrics[SyncedFollowers]
-	guests, reported := leaders[i].Metrics[nonVotingFollowers]
+	nonVoting, reported := leaders[i].Metrics[nonVotingFollowers]
 	if !reported {
-		guests = float64(len(p.nonMemberFollowers()))
+		nonVoting = float64(len(p.nonMemberFollowers()))
 	}
-	synced := int(followers-guests) + 1
+	synced := int(followers-nonVoting) + 1
 	hung := 0 // the leader keeps counting hung followers for syncLimit ticks
 	for _, x := range p.Servers {
 		if isDown(&x) && !tcp.IsRefused(x.Err) && !errors.Is(x.Err, ops.ErrNoQuorum) {
@@ -151,7 +151,7 @@ func (p *Picture) countNamed() {
 		c.Leaders[id] = x.Role == Leader || x.Role == Standalone
 	}
 	if alone < 0 {
-		p.askLeader(c)
+		p.addLeaderInfo(c)
 		more := c.Synced != nil && c.Synced.Max > len(c.Voters)
 		if more || len(c.Voters) < 2 || len(p.leaders()) == 0 {
 			return

@@ -11,11 +11,11 @@ import (
 const (
 	// resampleDelay is the time between two samples that must both show two leaders. A normal leader change
 	// is faster.
-	judgePause = 500 * time.Millisecond
+	resampleDelay = 500 * time.Millisecond
 	// minResampleTimeout is the minimum time allowed for the second sample, in case an unresponsive server
 	// used up the timeout.
-	leastSecondLook = time.Second
-	awaitPause      = 500 * time.Millisecond
+	minResampleTimeout = time.Second
+	awaitPause         = 500 * time.Millisecond
 )
 
 // Examine takes a sample and returns it with a verdict. If there appear to be two leaders, it samples the
@@ -30,10 +30,10 @@ func (m *Monitor) Examine(ctx context.Context) (*Sample, Verdict) {
 		return s, Judge(s, nil)
 	}
 	latest := slices.MaxFunc(s.serving(), func(a, b Server) int { return a.Time.Compare(b.Time) })
-	if !await.Pause(ctx, max(time.Until(latest.Time.Add(judgePause)), 0)) {
+	if !await.Pause(ctx, max(time.Until(latest.Time.Add(resampleDelay)), 0)) {
 		return s, Judge(s, nil)
 	}
-	second := m.resampleServing(ctx, s, max(time.Until(s.Time.Add(m.cfg.Ensemble.ConnectTimeout)), leastSecondLook))
+	second := m.resampleServing(ctx, s, max(time.Until(s.Time.Add(m.cfg.Ensemble.ConnectTimeout)), minResampleTimeout))
 	return second, Judge(second, s)
 }
 

@@ -23,7 +23,7 @@ func (p *Picture) Gaps() []string {
 	case p.Census == nil && len(p.serving()) > 0:
 		all = append(all, p.unknownMembers())
 	case p.Unasked() > 0:
-		all = append(all, p.unasked())
+		all = append(all, p.unaskedMessage())
 	}
 	for _, x := range p.unreached {
 		all = append(all, fmt.Sprintf("not reached: server %d at %s: %v; no member serves at such an address", x.origin.member, x.Address, x.Err))
@@ -31,7 +31,7 @@ func (p *Picture) Gaps() []string {
 	return all
 }
 
-func (p *Picture) unasked() string {
+func (p *Picture) unaskedMessage() string {
 	which := quorum.Name(p.Missing)
 	if p.unplaced > 0 {
 		which = fmt.Sprintf("%d of %s", p.Unasked(), which)
@@ -49,7 +49,7 @@ func (p *Picture) unasked() string {
 
 // hasClientAddress reports whether any server lists a client address for a member.
 func (p *Picture) hasClientAddress(id int64) bool {
-	return slices.ContainsFunc(p.lists, func(x Server) bool { return x.Members.clientAddress(id, &p.reach) != "" })
+	return slices.ContainsFunc(p.memberSources, func(x Server) bool { return x.Members.clientAddress(id, &p.reach) != "" })
 }
 
 func (p *Picture) unknownMembers() string {

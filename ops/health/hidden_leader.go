@@ -35,7 +35,7 @@ func (p *Picture) findHiddenLeader() {
 	if p.Members == nil {
 		return
 	}
-	seen := p.seen()
+	seen := p.servingIDs()
 	candidates := slices.DeleteFunc(p.Members.quorum().Voters, func(id int64) bool {
 		return seen[id] || slices.ContainsFunc(p.Servers, func(x Server) bool { return tcp.IsRefused(x.Err) && p.isAt(id, x.Address) })
 	})

@@ -15,9 +15,9 @@ type Holding struct {
 	Watches    []string // only the watches set on this server
 }
 
-// holdings are the four-letter words that list ephemeral znodes and watches, each with the equivalent
+// holdingQueries are the four-letter words that list ephemeral znodes and watches, each with the equivalent
 // AdminServer command and field.
-var holdings = []struct {
+var holdingQueries = []struct {
 	word, command, field string
 	of                   func(*Holding) *[]string
 }{
@@ -28,7 +28,7 @@ var holdings = []struct {
 // readSessionHoldings fetches the ephemeral znodes and watches of each session.
 func (t *target) readSessionHoldings(ctx context.Context, a *answers) {
 	all := make(map[int64]*Holding)
-	for _, h := range holdings {
+	for _, h := range holdingQueries {
 		text, err := t.fourLetterWord(ctx, h.word)
 		paths := parsePaths(text)
 		if err != nil && t.cfg.AdminPort != 0 {

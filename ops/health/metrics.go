@@ -13,12 +13,12 @@ import (
 func readMonitor(s *Server, text string) error {
 	var reported map[string]any
 	if err := json.Unmarshal([]byte(text), &reported); err != nil {
-		return errForeign
+		return errNotZooKeeper
 	}
 	for name, value := range reported {
 		s.put(name, fmt.Sprint(value))
 	}
-	s.Metrics.summarize()
+	s.Metrics.normalizeNames()
 	return nil
 }
 
@@ -31,9 +31,9 @@ func readMetrics(s *Server, text string) error {
 			s.put(line[:end], line[end+1:])
 		}
 	}
-	s.Metrics.summarize()
+	s.Metrics.normalizeNames()
 	if len(s.Metrics) == before {
-		return errForeign
+		return errNotZooKeeper
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func readMetrics(s *Server, text string) error {
 func (s *Server) put(name, value string) {
 	switch {
 	case name == "version" && s.Version == "":
-		s.Version = release(value)
+		s.Version = shortVersion(value)
 	case name == "server_state" && s.Role == "":
 		s.Role = Role(value)
 	}
@@ -56,9 +56,9 @@ func (m Metrics) put(name, value string) {
 	}
 }
 
-// summarize normalizes metric names. With the Prometheus provider a server reports x_sum and x_count;
+// normalizeNames normalizes metric names. With the Prometheus provider a server reports x_sum and x_count;
 // otherwise sum_x, cnt_x and avg_x.
-func (m Metrics) summarize() {
+func (m Metrics) normalizeNames() {
 	for name, sum := range m {
 		kind, ok := strings.CutSuffix(name, "_sum")
 		count, counted := m[kind+"_count"]
@@ -79,7 +79,7 @@ func parseConfiguration(answer []byte) (map[string]string, error) {
 	d := json.NewDecoder(bytes.NewReader(answer))
 	d.UseNumber()
 	if err := d.Decode(&reported); err != nil {
-		return nil, errForeign
+		return nil, errNotZooKeeper
 	}
 	conf := make(map[string]string)
 	for name, value := range reported {

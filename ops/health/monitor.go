@@ -53,9 +53,9 @@ type reach struct {
 type round struct {
 	reach
 
-	named   int  // number of distinct configured addresses
-	trouble bool // a server failed in the last sample
-	suspect bool // the last sample contradicted itself, as if an address led to several servers
+	named      int  // number of distinct configured addresses
+	hadFailure bool // a server failed in the last sample
+	suspect    bool // the last sample contradicted itself, as if an address led to several servers
 }
 
 // Sample is the state of all servers at one time.
@@ -92,35 +92,35 @@ func (m *Monitor) Sample(ctx context.Context, detail Detail) *Sample {
 // Glance is like [Monitor.Sample], but for polling: it waits at most timeout for answers. A slower server is
 // reported with [ErrSilent] while its query continues in the background. Later calls do not wait for that
 // server, but return its answer once it has arrived.
-func (m *Monitor) Glance(ctx context.Context, detail Detail, patience time.Duration) *Sample {
-	if len(m.targets) == 0 || m.next.trouble { // a server that failed may have a new address
+func (m *Monitor) Glance(ctx context.Context, detail Detail, timeout time.Duration) *Sample {
+	if len(m.targets) == 0 || m.next.hadFailure { // a server that failed may have a new address
 		m.buildTargets(ctx)
 	}
 	s := &Sample{Time: time.Now(), discovered: m.cfg.Discover}
-	s.Servers = m.collect(ctx, m.targets, detail, patience)
+	s.Servers = m.collect(ctx, m.targets, detail, timeout)
 	m.resolveMembers(ctx, s)
 	if m.cfg.Discover {
 		found := m.discover(s)
 		m.targets = append(m.targets, found...)
-		s.Servers = append(s.Servers, m.collect(ctx, found, detail, patience)...)
+		s.Servers = append(s.Servers, m.collect(ctx, found, detail, timeout)...)
 		m.resolveMembers(ctx, s)
 	}
-	m.next.trouble = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
+	m.next.hadFailure = slices.ContainsFunc(s.Servers, func(x Server) bool { return x.Err != nil })
 	m.next.suspect = s.Picture().contradictory()
 	return s
 }
 
 // collect queries targets concurrently and returns the results in the same order.
-func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail, patience time.Duration) []Server {
+func (m *Monitor) collect(ctx context.Context, targets []*target, detail Detail, timeout time.Duration) []Server {
 	r := m.next // copied because a request can outlive the sample
 	for _, t := range targets {
 		t.ask(ctx, detail, &r)
 	}
-	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // cancelling ctx already ends the requests themselves
+	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout) // cancelling ctx already ends the requests themselves
 	defer cancel()
 	all := make([]Server, len(targets))
 	for i, t := range targets {
-		all[i] = t.awaitAnswer(over.Done(), patience)
+		all[i] = t.awaitAnswer(over.Done(), timeout)
 	}
 	return all
 }

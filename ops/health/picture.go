@@ -20,33 +20,33 @@ type Picture struct {
 	// serving or the members are unknown.
 	Census *quorum.Census
 
-	own       map[int64]bool // the Monitor's sessions
-	lists     []Server       // servers that reported the current version of the member list
-	unreached []Server       // discovered addresses that failed, and may be wrong
-	unplaced  int            // number of failed addresses assumed to belong to members in Missing
+	ownSessions   map[int64]bool // the Monitor's sessions
+	memberSources []Server       // servers that reported the current version of the member list
+	unreached     []Server       // discovered addresses that failed, and may be wrong
+	unplaced      int            // number of failed addresses assumed to belong to members in Missing
 }
 
 // Picture merges the addresses that belong to the same server, and determines which members are up.
 func (s *Sample) Picture() *Picture {
-	p := &Picture{Sample: *s, own: make(map[int64]bool)}
+	p := &Picture{Sample: *s, ownSessions: make(map[int64]bool)}
 	for _, x := range s.Servers {
 		for _, session := range append([]int64{x.Session}, x.probes...) {
-			p.own[session] = true
+			p.ownSessions[session] = true
 		}
 	}
 	p.Members = p.authoritativeMembers()
-	p.lists = slices.DeleteFunc(p.serving(), func(x Server) bool {
+	p.memberSources = slices.DeleteFunc(p.serving(), func(x Server) bool {
 		return p.Members == nil || x.Members == nil || x.Members.Version != p.Members.Version || p.isOfOtherEnsemble(&x)
 	})
 	p.mergeAliases()
-	p.dropDetours()
+	p.dropRedundant()
 	p.findHiddenLeader()
 	p.takeCensus()
 	return p
 }
 
 // IsClient reports whether a session belongs to a client other than the Monitor.
-func (p *Picture) IsClient(session int64) bool { return session != 0 && !p.own[session] }
+func (p *Picture) IsClient(session int64) bool { return session != 0 && !p.ownSessions[session] }
 
 // Drifts reports whether the servers disagree on the member list.
 func (p *Picture) Drifts() bool {
@@ -122,7 +122,7 @@ func (p *Picture) isDirect(x *Server) bool {
 // snapshot.
 func (p *Picture) isAt(id int64, address string) bool {
 	byLeader, elsewhere := false, false
-	for _, x := range p.lists {
+	for _, x := range p.memberSources {
 		listed := x.Members.isAt(id, address, &p.reach)
 		switch {
 		case x.Role == Leader:
@@ -171,8 +171,8 @@ func sameProcess(x, y *Server) quorum.Answer {
 
 // dropRedundant removes entries that add no information: a load balancer whose backends all have their own
 // entries, and failed addresses that the user did not specify and that represent no missing server.
-func (p *Picture) dropDetours() {
-	seen, single := p.seen(), make(quorum.Set)
+func (p *Picture) dropRedundant() {
+	seen, single := p.servingIDs(), make(quorum.Set)
 	for _, x := range p.Servers {
 		if len(x.ids()) == 1 && !p.isOfOtherEnsemble(&x) {
 			single[x.ID] = true
@@ -217,7 +217,7 @@ func (p *Picture) trustsFailure(failed *Server) bool {
 }
 
 // servingIDs returns the IDs of this ensemble's servers that are serving.
-func (p *Picture) seen() quorum.Set {
+func (p *Picture) servingIDs() quorum.Set {
 	all := make(quorum.Set)
 	for _, x := range p.Servers {
 		if p.isOfOtherEnsemble(&x) {
@@ -231,7 +231,7 @@ func (p *Picture) seen() quorum.Set {
 }
 
 // Serving returns the ids of the servers of this ensemble that have opened a session, members or not.
-func (p *Picture) Serving() []int64 { return slices.Sorted(maps.Keys(p.seen())) }
+func (p *Picture) Serving() []int64 { return slices.Sorted(maps.Keys(p.servingIDs())) }
 
 // contradictory reports whether the servers show more than one leader or epoch.
 func (p *Picture) contradictory() bool {
@@ -253,7 +253,7 @@ func (p *Picture) leaders() []string {
 func (p *Picture) epochs() map[int64][]string {
 	all := make(map[int64][]string)
 	for _, x := range p.serving() {
-		if x.epoch() != 0 && x.Role != Standalone && x.Conf[keeperID] == "" && !p.isOfOtherEnsemble(&x) {
+		if x.epoch() != 0 && x.Role != Standalone && x.Conf[clickHouseIDKey] == "" && !p.isOfOtherEnsemble(&x) {
 			all[x.epoch()] = append(all[x.epoch()], x.Address)
 		}
 	}

@@ -36,7 +36,7 @@ func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
 	synced := time.Since(began)
 	members, unread := t.members(ctx)
 	standalone := members == nil && unread == nil
-	if !standalone && (fresh || r.trouble) {
+	if !standalone && (fresh || r.hadFailure) {
 		if err := t.commitNoop(ctx); err != nil {
 			return err
 		}
@@ -73,8 +73,8 @@ func (t *target) commitNoop(ctx context.Context) error {
 // members reads the list of members, which a reconfiguration can change at any time.
 func (t *target) members(ctx context.Context) (*Members, error) {
 	config, _, err := t.conn.EnsembleConfig(ctx)
-	if err != nil && t.settled.members != nil {
-		return t.settled.members, nil
+	if err != nil && t.cached.members != nil {
+		return t.cached.members, nil
 	}
 	return ParseMembers(string(config)), err
 }
@@ -93,9 +93,9 @@ func (t *target) open(ctx context.Context) error {
 		return err
 	}
 	t.conn = conn
-	t.settled = sessionData{opened: time.Since(began)}
+	t.cached = sessionData{opened: time.Since(began)}
 	err = t.readConf(ctx)
-	t.settled.unseen = appendUnseen(nil, "conf", err)
+	t.cached.unseen = appendUnseen(nil, "conf", err)
 	return nil
 }
 
@@ -103,17 +103,17 @@ func (t *target) open(ctx context.Context) error {
 func (t *target) identify(s *Server) {
 	s.Session = t.conn.SessionID()
 	s.ID = s.Members.fullID(s.Session)
-	if id, err := strconv.ParseInt(t.settled.conf[keeperID], 10, 64); err == nil {
+	if id, err := strconv.ParseInt(t.cached.conf[clickHouseIDKey], 10, 64); err == nil {
 		s.ID = id
 	}
-	s.Opened = t.settled.opened
-	s.Conf = t.settled.conf
-	s.Unseen = append(s.Unseen, t.settled.unseen...)
+	s.Opened = t.cached.opened
+	s.Conf = t.cached.conf
+	s.Unseen = append(s.Unseen, t.cached.unseen...)
 }
 
 // clickHouseIDKey is the conf key for the server ID of ClickHouse Keeper, whose session IDs do not contain
 // it.
-const keeperID = "server_id"
+const clickHouseIDKey = "server_id"
 
 // closeSession closes the target's session, if any.
 func (t *target) closeSession() {

@@ -21,7 +21,7 @@ type target struct {
 	tls        *ops.TLS
 	conn       *ops.Conn // nil without a session
 	broken     bool      // conn failed; the next sample closes it, since closing can take a second
-	settled    sessionData
+	cached     sessionData
 	pending    *pendingRequest // nil if the server has answered
 	timeoutErr error           // set while the server is considered unresponsive
 }
@@ -176,9 +176,9 @@ func (t *target) readConf(ctx context.Context) error {
 	text, err := t.fourLetterWord(ctx, "conf")
 	if err == nil {
 		if strings.Contains(text, "\nversion=") { // version is the last line, so the member list is complete
-			t.settled.members = ParseMembers(text)
+			t.cached.members = ParseMembers(text)
 		}
-		t.settled.conf, err = parseConf(text)
+		t.cached.conf, err = parseConf(text)
 		return err
 	}
 	if t.cfg.AdminPort == 0 {
@@ -188,7 +188,7 @@ func (t *target) readConf(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.settled.conf, err = parseConfiguration(answer)
+	t.cached.conf, err = parseConfiguration(answer)
 	return err
 }
 

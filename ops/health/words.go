@@ -11,8 +11,8 @@ import (
 
 // Errors for unusable replies.
 var (
-	errCutShort = errors.New("the answer is cut short")
-	errForeign  = errors.New("the answer is not ZooKeeper's")
+	errTruncated    = errors.New("the answer is cut short")
+	errNotZooKeeper = errors.New("the answer is not ZooKeeper's")
 )
 
 // wholeLines removes an unterminated last line, which may be truncated.
@@ -24,12 +24,12 @@ var srvrNames = map[string]string{
 }
 
 // clickHousePrefix marks Server.Version as a ClickHouse Keeper version.
-const keeperPrefix = "Keeper "
+const clickHousePrefix = "Keeper "
 
 // readSrvr reads the answer to srvr into s.
 func readSrvr(s *Server, text string) error {
 	a := serverline.ParseSrvr(text)
-	s.Version = cmp.Or(release(a.Version), s.Version)
+	s.Version = cmp.Or(shortVersion(a.Version), s.Version)
 	s.Role = cmp.Or(Role(a.Mode), s.Role)
 	if zxid, err := strconv.ParseUint(a.Zxid, 0, 64); err == nil {
 		s.Zxid = int64(zxid)
@@ -46,19 +46,19 @@ func readSrvr(s *Server, text string) error {
 	}
 	switch {
 	case s.Version == "":
-		return errForeign
+		return errNotZooKeeper
 	case s.Role == "":
-		return errCutShort
+		return errTruncated
 	}
 	return nil
 }
 
 // shortVersion extracts "3.9.5" from a version such as "3.9.5-e454e8c7, built on …". An embedded server's
 // version keeps its suffix, which identifies zooctl.
-func release(version string) string {
+func shortVersion(version string) string {
 	version, _, _ = strings.Cut(version, ",")
 	if number, ok := strings.CutPrefix(version, "v"); ok { // only ClickHouse Keeper uses a "v" prefix
-		version = keeperPrefix + number
+		version = clickHousePrefix + number
 	}
 	if number, _, ok := strings.Cut(version, "-"); ok && !strings.Contains(version, "zooctl") {
 		return number
@@ -76,12 +76,12 @@ func readMntr(s *Server, text string) error {
 			s.put(name, value)
 		}
 	}
-	s.Metrics.summarize()
+	s.Metrics.normalizeNames()
 	switch {
 	case len(s.Metrics) == before:
-		return errForeign
+		return errNotZooKeeper
 	case !strings.HasSuffix(text, "\n"):
-		return errCutShort
+		return errTruncated
 	}
 	return nil
 }
@@ -97,9 +97,9 @@ func parseConf(text string) (map[string]string, error) {
 	}
 	switch {
 	case len(conf) == 0:
-		return nil, errForeign
+		return nil, errNotZooKeeper
 	case !ensemble && !strings.HasSuffix(text, "\n"):
-		return conf, errCutShort
+		return conf, errTruncated
 	}
 	return conf, nil
 }

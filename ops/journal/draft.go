@@ -207,8 +207,8 @@ func (d *Draft) AddSubtree(ctx context.Context, c *ops.Conn, root string) ([]ops
 	return all, nil
 }
 
-// readTogether limits how many values are read before the size of the draft is checked.
-const readTogether = 100
+// readBatchSize limits how many values are read before the size of the draft is checked.
+const readBatchSize = 100
 
 // AddDeletions is like AddSubtree for individual znodes. It skips znodes that do not exist.
 func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) ([]ops.Entry, error) {
@@ -216,7 +216,7 @@ func (d *Draft) AddDeletions(ctx context.Context, c *ops.Conn, paths []string) (
 		d.Fail(ErrTooMuch)
 	}
 	var all []ops.Entry
-	for batch := range slices.Chunk(paths, readTogether) {
+	for batch := range slices.Chunk(paths, readBatchSize) {
 		if d.err != nil {
 			return nil, nil
 		}

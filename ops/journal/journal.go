@@ -84,7 +84,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 	if err := d.Err(); err != nil {
 		return e, err
 	}
-	if err := j.makeFolder(); err != nil {
+	if err := j.ensureDir(); err != nil {
 		return e, err
 	}
 	ids, err := j.ids()
@@ -110,7 +110,7 @@ func (j Journal) Save(e Entry, d *Draft) (Entry, error) {
 // CheckRoom checks whether Save could write d, using a temporary file. It adds no entry and therefore evicts
 // none.
 func (j Journal) CheckRoom(d *Draft) error {
-	if err := j.makeFolder(); err != nil {
+	if err := j.ensureDir(); err != nil {
 		return err
 	}
 	f, err := os.CreateTemp(j.dir, "trial")
@@ -157,7 +157,7 @@ func write(f *os.File, e Entry, d *Draft) error {
 		h.Format = moveFormatName
 	}
 	err := enc.Encode(h)
-	for _, l := range d.lines() {
+	for _, l := range d.records() {
 		err = cmp.Or(err, enc.Encode(l))
 	}
 	return cmp.Or(err, w.Flush())
@@ -263,7 +263,7 @@ func (j Journal) prune(ids []int) error {
 }
 
 // ensureDir creates the journal directory if needed and ensures that only the current user can access it.
-func (j Journal) makeFolder() error {
+func (j Journal) ensureDir() error {
 	if err := os.MkdirAll(j.dir, 0o700); err != nil {
 		return err
 	}

@@ -13,17 +13,17 @@ import (
 // Changes returns the changes of an entry, parents before children.
 func (j Journal) Changes(id int) ([]Change, error) {
 	_, changes, err := j.read(id, true)
-	slices.SortStableFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
+	slices.SortStableFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
 	return changes, err
 }
 
 // selectPart narrows an undo to the subtrees that match part, a path or glob. It also keeps the deleted
 // parents needed to restore them.
-func selectPart(ctx context.Context, sides []*side, part string) error {
+func selectPart(ctx context.Context, ensembles []*ensembleChanges, part string) error {
 	covers := func(path string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(part, "/")+"/") }
-	p, notAPattern := pattern.Subtrees(part)
+	p, notAPattern := pattern.ParseSubtrees(part)
 	selected := 0
-	for _, s := range sides {
+	for _, s := range ensembles {
 		wanted := make(map[string]bool)
 		deleted := make(map[string]bool)
 		for _, c := range s.changes {
@@ -67,9 +67,9 @@ func addMissingParents(ctx context.Context, c *ops.Conn, wanted, deleted map[str
 
 // deletesMoreThanItRestores reports whether an undo would reduce the number of znodes, ignoring implicitly
 // created parents.
-func deletesMoreThanItRestores(sides []*side) bool {
+func deletesMoreThanItRestores(ensembles []*ensembleChanges) bool {
 	balance := 0
-	for _, s := range sides {
+	for _, s := range ensembles {
 		for _, c := range s.changes {
 			switch {
 			case c.New == nil:

@@ -35,16 +35,16 @@ type Step struct {
 	Action string `json:"action"` // "create", "change" or "delete"
 	Path   string `json:"path"`
 
-	now, want *State
-	parent    bool // see Change.Parent
-	keeper    bool // the znode has gained a placeholder child, which is deleted with it
+	now, want      *State
+	parent         bool // see Change.Parent
+	hasPlaceholder bool // the znode has gained a placeholder child, which is deleted with it
 }
 
 // plan compares the current znodes with a command's changes, and returns the steps that revert the changes
 // still in effect. Parents come before children.
 func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
-	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(inOrder(a.Path), inOrder(b.Path)) })
+	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
 	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // a file may repeat a znode
 	paths := make([]string, len(changes))
 	for i, change := range changes {
@@ -90,7 +90,7 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 }
 
 // sortKey returns a key that sorts paths depth-first. It replaces "/" with NUL, which no znode name contains.
-func inOrder(path string) string { return strings.ReplaceAll(path, "/", "\x00") }
+func sortKey(path string) string { return strings.ReplaceAll(path, "/", "\x00") }
 
 func (e *ChangedError) add(path string) {
 	e.N++
@@ -103,11 +103,11 @@ func (e *ChangedError) add(path string) {
 // the znode is only an implicitly created parent, its deletion is dropped from the returned steps instead.
 func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) ([]Step, error) {
 	var paths []string
-	doomed := make(map[string]*Step)
+	toDelete := make(map[string]*Step)
 	for i, s := range slices.Backward(steps) {
 		if s.want == nil {
 			paths = append(paths, s.Path)
-			doomed[s.Path] = &steps[i]
+			toDelete[s.Path] = &steps[i]
 		}
 	}
 	found, err := c.ReadAll(ctx, paths, ops.Want{Children: true})
@@ -118,20 +118,20 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *Chan
 		if f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
 			return nil, &ops.Error{Op: "ls", Path: paths[i], Err: f.Err}
 		}
-		step := doomed[paths[i]]
+		step := toDelete[paths[i]]
 		for _, name := range f.Children {
 			switch child := ops.Join(step.Path, name); {
-			case doomed[child] != nil:
-			case name == recipelayout.Keeper:
-				step.keeper = true
+			case toDelete[child] != nil:
+			case name == recipelayout.Placeholder:
+				step.hasPlaceholder = true
 			case step.parent:
-				delete(doomed, step.Path)
+				delete(toDelete, step.Path)
 			default:
 				changed.add(child)
 			}
 		}
 	}
-	return slices.DeleteFunc(steps, func(s Step) bool { return s.want == nil && doomed[s.Path] == nil }), nil
+	return slices.DeleteFunc(steps, func(s Step) bool { return s.want == nil && toDelete[s.Path] == nil }), nil
 }
 
 // checkParents finds parents that other clients have deleted above the znodes that will be created.

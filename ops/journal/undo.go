@@ -46,35 +46,35 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 		return nil, fmt.Errorf("%s has also changed %s: UndoOptions.Source is missing", entry.Command, entry.Source)
 	}
 	redo := &Draft{}
-	sides := []*side{{conn: target, redo: redo}, {conn: o.Source, redo: redo.Source()}}
+	ensembles := []*ensembleChanges{{conn: target, redo: redo}, {conn: o.Source, redo: redo.Source()}}
 	for _, c := range changes {
-		s := sides[0]
+		s := ensembles[0]
 		if c.atSource && o.Source != nil {
-			s = sides[1]
+			s = ensembles[1]
 		}
 		s.changes = append(s.changes, c)
 	}
 	if o.Part != "" {
-		if err := selectPart(ctx, sides, o.Part); err != nil {
+		if err := selectPart(ctx, ensembles, o.Part); err != nil {
 			return nil, err
 		}
-		if strings.HasPrefix(entry.Command, "mv ") && deletesMoreThanItRestores(sides) {
+		if strings.HasPrefix(entry.Command, "mv ") && deletesMoreThanItRestores(ensembles) {
 			return nil, errtext.New(ops.ErrBadArguments, "%s has moved znodes to %s, and an undo of only that would delete them: name the path that they had before", entry.Command, o.Part)
 		}
 	}
-	if slices.ContainsFunc(sides[1].changes, func(c Change) bool { return c.New == nil }) {
-		slices.Reverse(sides)
+	if slices.ContainsFunc(ensembles[1].changes, func(c Change) bool { return c.New == nil }) {
+		slices.Reverse(ensembles)
 	}
-	sides = slices.DeleteFunc(sides, func(s *side) bool { return len(s.changes) == 0 })
+	ensembles = slices.DeleteFunc(ensembles, func(s *ensembleChanges) bool { return len(s.changes) == 0 })
 	var steps []Step
-	for _, s := range sides {
+	for _, s := range ensembles {
 		if s.steps, err = plan(ctx, s.conn, s.changes); err != nil {
 			return nil, err
 		}
 		steps = append(steps, s.steps...)
 	}
 	carryCounters(steps)
-	for _, s := range sides {
+	for _, s := range ensembles {
 		if err := s.checkCost(ctx, o.MaxAdvance); err != nil {
 			return nil, err
 		}
@@ -82,7 +82,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 	if o.DryRun || len(steps) == 0 {
 		return steps, nil
 	}
-	for i, s := range sides {
+	for i, s := range ensembles {
 		if err := s.undo(ctx, i > 0, o); err != nil {
 			return steps, err
 		}
@@ -101,7 +101,7 @@ func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoO
 }
 
 // ensembleChanges holds the part of an entry that applies to one ensemble.
-type side struct {
+type ensembleChanges struct {
 	conn    *ops.Conn
 	changes []Change
 	steps   []Step
@@ -110,7 +110,7 @@ type side struct {
 
 // checkCost fails, before anything is written, if restoring the counters would take more than limit
 // increments.
-func (s *side) checkCost(ctx context.Context, limit int64) error {
+func (s *ensembleChanges) checkCost(ctx context.Context, limit int64) error {
 	for _, tree := range subtreesOf(s.steps) {
 		if !tree.hasCounters() {
 			continue
@@ -123,7 +123,7 @@ func (s *side) checkCost(ctx context.Context, limit int64) error {
 }
 
 // undo executes s.steps. It plans them again first if stale is true, and after a lost reply.
-func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
+func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	for _, step := range s.steps {
 		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want})
 	}
@@ -143,8 +143,8 @@ func (s *side) undo(ctx context.Context, stale bool, o UndoOptions) error {
 func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
-		if s.keeper {
-			writes = append(writes, ops.DeleteOp(ops.Join(s.Path, recipelayout.Keeper), ops.Any))
+		if s.hasPlaceholder {
+			writes = append(writes, ops.DeleteOp(ops.Join(s.Path, recipelayout.Placeholder), ops.Any))
 		}
 		if s.want == nil {
 			writes = append(writes, ops.DeleteOp(s.Path, s.now.stat.Version))
@@ -166,7 +166,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 			return err
 		}
 	}
-	return change(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }))
+	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }))
 }
 
 // subtree adapts a list of create steps to [backup.Tree].
@@ -218,7 +218,7 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) erro
 // revertUpdates restores the ACLs and data of existing znodes. The ACL is set first, because the current ACL
 // might expose the old data to more clients. Until the data is written, the ACL also includes the session's
 // identities, as in an import.
-func change(ctx context.Context, c *ops.Conn, steps []Step) error {
+func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step) error {
 	acls, versions := make([][]wire.ACL, len(steps)), make([]int32, len(steps))
 	rewritten := make([]bool, len(steps))
 	var writes []wire.MultiOp

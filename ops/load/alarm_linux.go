@@ -14,7 +14,7 @@ import (
 // while the program waits on sockets. Evenly spaced requests would then be sent in bursts and queue at the
 // servers.
 type alarm struct {
-	clock *os.File // nil if timerfd is unavailable
+	timer *os.File // nil if timerfd is unavailable
 	fd    int      // kept separately, because File.Fd would switch the file to blocking mode
 	stop  func() bool
 }
@@ -31,16 +31,16 @@ func newAlarm(ctx context.Context) *alarm {
 
 // wait sleeps for d. It returns false if ctx is done first.
 func (a *alarm) wait(ctx context.Context, d time.Duration) bool {
-	if a.clock == nil || unix.TimerfdSettime(a.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil) != nil {
+	if a.timer == nil || unix.TimerfdSettime(a.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil) != nil {
 		return await.Pause(ctx, d)
 	}
-	_, err := a.clock.Read(make([]byte, 8))
+	_, err := a.timer.Read(make([]byte, 8))
 	return err == nil
 }
 
 func (a *alarm) close() {
-	if a.clock != nil {
+	if a.timer != nil {
 		a.stop()
-		_ = a.clock.Close() // a timer has no data to lose
+		_ = a.timer.Close() // a timer has no data to lose
 	}
 }

@@ -15,12 +15,12 @@ import (
 
 // fixture holds the znodes and sessions of a run.
 type fixture struct {
-	owner  *ops.Conn   // makes and deletes dir
-	conns  []*ops.Conn // send the requests, and own the ephemeral znodes under dir
-	dir    string
-	znodes []string
-	values [][]byte
-	znode  ops.CreateOptions // includes the ACL, so that timed creates need not look it up
+	owner      *ops.Conn   // makes and deletes dir
+	conns      []*ops.Conn // send the requests, and own the ephemeral znodes under dir
+	dir        string
+	znodes     []string
+	values     [][]byte
+	createOpts ops.CreateOptions // includes the ACL, so that timed creates need not look it up
 }
 
 // newFixture opens the sessions and creates the znodes. The caller must call remove even if it returns an
@@ -43,7 +43,7 @@ func newFixture(ctx context.Context, dial Dial, parent string, plan *Plan) (*fix
 	if err != nil {
 		return f, err
 	}
-	f.znode = ops.CreateOptions{Ephemeral: true, ACL: acl}
+	f.createOpts = ops.CreateOptions{Ephemeral: true, ACL: acl}
 	_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{Container: true})
 	if errors.Is(err, ops.ErrUnsupported) {
 		_, err = f.owner.Create(ctx, f.dir, nil, ops.CreateOptions{})
@@ -87,7 +87,7 @@ func (f *fixture) each(do func(int, *ops.Conn) error) error {
 func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) error {
 	var writes []wire.MultiOp
 	for i := from; i < to; i++ {
-		writes = append(writes, ops.CreateOp(f.znodes[i], f.values[i%len(f.values)], f.znode))
+		writes = append(writes, ops.CreateOp(f.znodes[i], f.values[i%len(f.values)], f.createOpts))
 	}
 	for _, batch := range conn.Batches(writes) {
 		if _, err := conn.Multi(ctx, batch); err != nil {
@@ -105,12 +105,12 @@ func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.valu
 
 // cleanupTimeout limits fixture.remove. The servers delete any leftovers: ephemeral znodes when their
 // sessions expire, and then the container.
-const removeTime = 15 * time.Second
+const cleanupTimeout = 15 * time.Second
 
 // remove closes the sessions, which deletes their ephemeral znodes, and then deletes dir. It runs even if ctx
 // is cancelled.
 func (f *fixture) remove(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
 	_ = f.each(func(_ int, conn *ops.Conn) error { return conn.Close() }) // on failure, the session expires instead
 	if f.owner != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// record collects the latencies of a run.
-type record struct {
+// recorder collects the latencies of a run.
+type recorder struct {
 	mu    sync.Mutex
 	kinds map[Op]*opStats
 }
@@ -29,18 +29,18 @@ const (
 	significantDigits = 3         // significant digits of a latency
 )
 
-func newRecord() *record { return &record{kinds: make(map[Op]*opStats)} }
+func newRecorder() *recorder { return &recorder{kinds: make(map[Op]*opStats)} }
 
-func newKind() *opStats {
+func newOpStats() *opStats {
 	return &opStats{latencies: hdrhistogram.New(1, maxLatency.Microseconds(), significantDigits)}
 }
 
-func (r *record) recordRequest(op Op, took time.Duration, count func(*opStats)) {
+func (r *recorder) recordRequest(op Op, took time.Duration, count func(*opStats)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	k := r.kinds[op]
 	if k == nil {
-		k = newKind()
+		k = newOpStats()
 		r.kinds[op] = k
 	}
 	count(k)
@@ -49,7 +49,7 @@ func (r *record) recordRequest(op Op, took time.Duration, count func(*opStats)) 
 
 // answered records a completed request. The latency of a failed request counts too, because the client had to
 // wait for it.
-func (r *record) answered(op Op, took time.Duration, err error) {
+func (r *recorder) answered(op Op, took time.Duration, err error) {
 	r.recordRequest(op, took, func(k *opStats) {
 		if err == nil {
 			k.answered++
@@ -64,7 +64,7 @@ func (r *record) answered(op Op, took time.Duration, err error) {
 
 // unsent records a scheduled request that was never sent because the servers were too slow. waited is a lower
 // bound on its latency.
-func (r *record) unsent(op Op, waited time.Duration) {
+func (r *recorder) unsent(op Op, waited time.Duration) {
 	r.recordRequest(op, waited, func(k *opStats) { k.unsent++ })
 }
 
@@ -101,11 +101,11 @@ type Bucket struct {
 	Count int64   `json:"count"`
 }
 
-func (r *record) result(plan *Plan, took time.Duration) *Result {
+func (r *recorder) result(plan *Plan, took time.Duration) *Result {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	result := &Result{Plan: *plan, Seconds: took.Seconds()}
-	all := newKind()
+	all := newOpStats()
 	for _, op := range Ops {
 		k := r.kinds[op]
 		if k == nil {

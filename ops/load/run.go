@@ -27,7 +27,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 	if err != nil {
 		return nil, err
 	}
-	r := &run{plan: &plan, fixture: f, record: newRecord()}
+	r := &run{plan: &plan, fixture: f, record: newRecorder()}
 	return r.measure(ctx)
 }
 
@@ -35,7 +35,7 @@ func Run(ctx context.Context, dial Dial, parent string, plan Plan) (*Result, err
 type run struct {
 	plan    *Plan
 	fixture *fixture
-	record  *record
+	record  *recorder
 
 	began, end      time.Time
 	claimedRequests atomic.Int64 // planned requests that workers have taken

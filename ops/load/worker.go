@@ -10,30 +10,30 @@ import (
 
 // worker has one request under way at a time.
 type worker struct {
-	run    *run
-	conn   *ops.Conn
-	random *rand.Rand
-	total  int // the sum of the weights
+	run         *run
+	conn        *ops.Conn
+	random      *rand.Rand
+	totalWeight int // the sum of the weights
 
-	name  string // name prefix of the znodes that the worker creates
-	count int
-	made  string // znode created and not yet deleted, or ""
+	name        string // name prefix of the znodes that the worker creates
+	count       int
+	createdPath string // znode created and not yet deleted, or ""
 }
 
 func newWorker(r *run, conn *ops.Conn, number int) *worker {
 	w := &worker{run: r, conn: conn, random: rand.New(rand.NewPCG(1, uint64(number))), name: fmt.Sprintf("w%d", number)}
 	for _, s := range r.plan.Mix {
-		w.total += s.Weight
+		w.totalWeight += s.Weight
 	}
 	return w
 }
 
 // pick chooses the next request by the weights of the mix.
 func (w *worker) pick() Op {
-	n := w.random.IntN(w.total)
+	n := w.random.IntN(w.totalWeight)
 	for _, s := range w.run.plan.Mix {
 		if n -= s.Weight; n < 0 {
-			if s.Op == Create && w.made != "" {
+			if s.Op == Create && w.createdPath != "" {
 				return Delete
 			}
 			return s.Op
@@ -58,15 +58,15 @@ func (w *worker) send(ctx context.Context, op Op) error {
 		_, _, err := w.conn.Children(ctx, f.dir)
 		return err
 	case Delete:
-		path := w.made
-		w.made = "" // even on failure, since closing the session deletes the znode
+		path := w.createdPath
+		w.createdPath = "" // even on failure, since closing the session deletes the znode
 		return w.conn.Delete(ctx, path, ops.Any)
 	}
 	w.count++
 	path := fmt.Sprintf("%s/%s-%d", f.dir, w.name, w.count)
-	_, err := w.conn.Create(ctx, path, f.value(w.random), f.znode)
+	_, err := w.conn.Create(ctx, path, f.value(w.random), f.createOpts)
 	if err == nil {
-		w.made = path
+		w.createdPath = path
 	}
 	return err
 }

@@ -35,7 +35,7 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*h
 		now, ended = c.readWhenIdle(ctx, next, warnOfWait)
 		_ = next.Close() // the session owns no znodes, so a close error is harmless
 	}
-	if !c.isMade(now) {
+	if !c.isApplied(now) {
 		return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
 	}
 	return now, nil
@@ -70,8 +70,8 @@ func probe(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-// isMade reports whether the members include the change.
-func (c *Change) isMade(now *health.Members) bool {
+// isApplied reports whether the members include the change.
+func (c *Change) isApplied(now *health.Members) bool {
 	for _, id := range c.leaving {
 		if slices.ContainsFunc(now.Servers, withID(id)) && !slices.ContainsFunc(c.joining, withID(id)) {
 			return false

@@ -24,14 +24,14 @@ func (c *cleaner) clean(name string, unknown bool) error {
 		return err
 	}
 	for _, e := range entries {
-		if err := c.entry(path.Join(name, e.Name()), e.IsDir(), unknown); err != nil {
+		if err := c.cleanEntry(path.Join(name, e.Name()), e.IsDir(), unknown); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c *cleaner) entry(name string, isDir, unknown bool) error {
+func (c *cleaner) cleanEntry(name string, isDir, unknown bool) error {
 	unknown = unknown || c.denied[name]
 	wanted := c.wanted[name] || (unknown && (c.adopt || c.written.has(name)))
 	switch {

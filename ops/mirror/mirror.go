@@ -51,7 +51,7 @@ type Mirror struct {
 	opts       Options
 	dirs       *folder.Dirs    // used for the mirror's metadata files
 	files      filetree.Target // used for the znodes' files
-	written    *writtenFiles
+	written    *manifest
 	adopt      bool                      // there is no manifest yet, so treat the files of znodes as the mirror's own
 	problems   map[string]Problem        // by file
 	unreported map[string]bool           // files whose problems have not been reported yet
@@ -77,7 +77,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 	m := newMirror(w, top, opts)
 	m.dirs = &folder.Dirs{Top: root}
 	if err = m.claim(); err == nil { // claim the directory before changing any file in it
-		m.files = filetree.KeepApart(filetree.Disk{Dirs: m.dirs}, dir)
+		m.files = filetree.DetectCollisions(filetree.Disk{Dirs: m.dirs}, dir)
 		err = m.markUnfinished()
 	}
 	if err == nil {
@@ -95,7 +95,7 @@ func New(w *watch.Watcher, top, dir string, opts Options) (*Mirror, error) {
 
 func newMirror(w *watch.Watcher, top string, opts Options) *Mirror {
 	return &Mirror{
-		w: w, top: top, opts: opts, written: &writtenFiles{names: make(map[string]bool)},
+		w: w, top: top, opts: opts, written: &manifest{names: make(map[string]bool)},
 		problems: make(map[string]Problem), unreported: make(map[string]bool),
 	}
 }
@@ -124,7 +124,7 @@ func (m *Mirror) readRecords() (known bool, err error) {
 		return false, err
 	}
 	var listed bool
-	m.written, listed, err = openWritten(m.dirs.Top)
+	m.written, listed, err = openManifest(m.dirs.Top)
 	m.adopt = known && !listed
 	return known, err
 }
@@ -211,7 +211,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 		}
 	}
 	if slices.ContainsFunc(events, func(e watch.Event) bool { return e.Kind == watch.Deleted }) {
-		if err := m.retryShared(); err != nil {
+		if err := m.retryCollisions(); err != nil {
 			return err
 		}
 	}
@@ -220,7 +220,7 @@ func (m *Mirror) Apply(events []watch.Event) error {
 }
 
 // retryCollisions retries the znodes whose file name collided with another znode's.
-func (m *Mirror) retryShared() error {
+func (m *Mirror) retryCollisions() error {
 	var shared []string
 	for _, p := range m.problems {
 		if errors.Is(p.Err, folder.ErrSameFile) {
@@ -241,8 +241,8 @@ func (m *Mirror) retryShared() error {
 func (m *Mirror) update(znode string) error {
 	name := m.name(znode)
 	err := m.put(znode, name)
-	if bad, ok := errors.AsType[*filetree.SpellingError](err); ok {
-		err = sameFile(bad.For(znode))
+	if bad, ok := errors.AsType[*filetree.NameCollisionError](err); ok {
+		err = sameFileError(bad.For(znode))
 	}
 	if bad, ok := errors.AsType[*fs.PathError](err); ok && (Problem{Err: bad.Err}).isLocal() {
 		err = bad.Err // the Problem already contains the file name
@@ -288,7 +288,7 @@ func (m *Mirror) put(znode, name string) error {
 // after it, so that an ephemeral znode's value is never on disk unmarked.
 func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	if ephemeral {
-		if _, err := m.find(name); err != nil { // the file may belong to another znode
+		if _, err := m.lstatIfExists(name); err != nil { // the file may belong to another znode
 			return err
 		}
 		if err := m.written.add(folder.EphemeralMark + name); err != nil {
@@ -302,7 +302,7 @@ func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 }
 
 // lstatIfExists is like Lstat, but returns nil without an error if the file does not exist.
-func (m *Mirror) find(name string) (fs.FileInfo, error) {
+func (m *Mirror) lstatIfExists(name string) (fs.FileInfo, error) {
 	info, err := m.files.Lstat(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -330,7 +330,7 @@ func (m *Mirror) makeDir(name string) error {
 	if name == "." {
 		return m.setDirMode(name)
 	}
-	info, err := m.find(name)
+	info, err := m.lstatIfExists(name)
 	switch {
 	case err != nil:
 		return err
@@ -404,7 +404,7 @@ func (m *Mirror) removeFile(name string) error {
 
 // ignoreNotExist returns nil if err means that the file does not exist, and otherwise err.
 func ignoreNotExist(err error) error {
-	_, another := errors.AsType[*filetree.SpellingError](err)
+	_, another := errors.AsType[*filetree.NameCollisionError](err)
 	if another || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
@@ -413,7 +413,7 @@ func ignoreNotExist(err error) error {
 
 // write replaces a file, unless it has this content already.
 func (m *Mirror) write(name string, data []byte) error {
-	info, err := m.find(name)
+	info, err := m.lstatIfExists(name)
 	switch {
 	case err != nil:
 		return err

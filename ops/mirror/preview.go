@@ -34,7 +34,7 @@ func Preview(w *watch.Watcher, top, dir string, opts Options) ([]Change, error) 
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	m.files = filetree.KeepApart(files, dir)
+	m.files = filetree.DetectCollisions(files, dir)
 	if err := m.syncAll(); err != nil {
 		return nil, err
 	}

@@ -27,17 +27,17 @@ type Problem struct {
 
 // sameFileError is a [folder.ErrSameFile] whose text names the other znode. It is comparable, so that
 // duplicates are not reported again.
-type sameFile string
+type sameFileError string
 
-func (e sameFile) Error() string { return string(e) }
-func (sameFile) Unwrap() error   { return folder.ErrSameFile }
+func (e sameFileError) Error() string { return string(e) }
+func (sameFileError) Unwrap() error   { return folder.ErrSameFile }
 
 // invalidNameErrors are the errors with which a file system rejects a name.
-var nameless = []error{syscall.ENAMETOOLONG, syscall.EILSEQ, syscall.EINVAL}
+var invalidNameErrors = []error{syscall.ENAMETOOLONG, syscall.EILSEQ, syscall.EINVAL}
 
 // isLocal reports whether the problem is limited to this znode, so that mirroring can continue.
 func (p Problem) isLocal() bool {
-	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, folder.ErrSameFile, syscall.ENOTDIR}, nameless...), func(err error) bool { return errors.Is(p.Err, err) })
+	return slices.ContainsFunc(append([]error{ops.ErrNoAuth, ErrInTheWay, folder.ErrSameFile, syscall.ENOTDIR}, invalidNameErrors...), func(err error) bool { return errors.Is(p.Err, err) })
 }
 
 // setProblem records or clears the problem of a file.

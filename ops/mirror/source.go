@@ -20,7 +20,7 @@ func SourceOf(top, dir string) string {
 	if known, _ := isMirrorOf(top, root); !known {
 		return ""
 	}
-	written, _, err := openWritten(root)
+	written, _, err := openManifest(root)
 	if err != nil {
 		return "" // New will report the error
 	}
@@ -35,7 +35,7 @@ func SetSource(dir, source string) error {
 		return err
 	}
 	defer func() { _ = root.Close() }() // nothing to flush
-	written, listed, err := openWritten(root)
+	written, listed, err := openManifest(root)
 	if err != nil || !listed || written.source() == source {
 		return err
 	}
@@ -46,7 +46,7 @@ func SetSource(dir, source string) error {
 	return written.compact()
 }
 
-func (l *writtenFiles) source() string {
+func (l *manifest) source() string {
 	for name := range l.names {
 		if source, ok := strings.CutPrefix(name, sourceMark); ok {
 			return source
@@ -56,7 +56,7 @@ func (l *writtenFiles) source() string {
 }
 
 // setSource replaces the recorded source. An empty source is ignored.
-func (l *writtenFiles) setSource(source string) error {
+func (l *manifest) setSource(source string) error {
 	old := l.source()
 	if source == "" || source == old {
 		return nil

@@ -67,7 +67,7 @@ func (r *Reader) Waits() bool { return r.in.Buffered() == 0 }
 func (r *Reader) Line() ([]byte, error) {
 	line, ended, err := r.next()
 	if err == nil && !ended {
-		err = r.checkLast(line)
+		err = r.checkCROnly(line)
 	}
 	if err != nil {
 		return nil, err
@@ -76,9 +76,9 @@ func (r *Reader) Line() ([]byte, error) {
 }
 
 // checkCROnly rejects text that appears to be a single line because it uses CR-only line endings.
-func (r *Reader) checkLast(line []byte) error {
+func (r *Reader) checkCROnly(line []byte) error {
 	if r.line == 1 && bytes.IndexByte(line, '\r') >= 0 {
-		return r.refuse(ErrText, `ends with CR alone (classic Mac OS line endings): `+convertLineEnds.With())
+		return r.lineError(ErrText, `ends with CR alone (classic Mac OS line endings): `+convertLineEnds.With())
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (r *Reader) checkLast(line []byte) error {
 func (r *Reader) next() (line []byte, ended bool, err error) {
 	if !r.begun {
 		r.begun = true
-		if err := r.skipMark(); err != nil {
+		if err := r.skipBOM(); err != nil {
 			return nil, false, err
 		}
 	}
@@ -101,7 +101,7 @@ func (r *Reader) next() (line []byte, ended bool, err error) {
 			r.line++
 		}
 		if line = append(line, part...); r.MaxLine > 0 && len(line) > r.MaxLine {
-			return nil, false, r.refuse(ErrTooLong, fmt.Sprintf("has more than %d bytes", r.MaxLine))
+			return nil, false, r.lineError(ErrTooLong, fmt.Sprintf("has more than %d bytes", r.MaxLine))
 		}
 		if errors.Is(err, io.EOF) && len(line) > 0 {
 			break
@@ -118,7 +118,7 @@ func (r *Reader) next() (line []byte, ended bool, err error) {
 
 // skipBOM detects the encoding from the byte-order mark. It peeks past the first byte only if that could
 // start a mark. Otherwise a one-byte first line would block until more input arrives.
-func (r *Reader) skipMark() error {
+func (r *Reader) skipBOM() error {
 	first, err := r.in.Peek(1)
 	if err != nil {
 		return err
@@ -148,23 +148,23 @@ func (r *Reader) skipMark() error {
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
-		return r.refuse(ErrText, `contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
+		return r.lineError(ErrText, `contains a NUL, so the input is binary data or UTF-16 without a byte-order mark: `+convertEncoding.With("UTF-16LE"))
 	case r.utf16 && bytes.ContainsRune(line, utf8.RuneError):
-		return r.refuse(ErrText, "is not valid UTF-16: the text is damaged or cut off")
+		return r.lineError(ErrText, "is not valid UTF-16: the text is damaged or cut off")
 	case r.UTF8 && !utf8.Valid(line):
-		return r.refuse(ErrText, `is not UTF-8: if it was saved as Windows-1252, `+convertEncoding.With("WINDOWS-1252"))
+		return r.lineError(ErrText, `is not UTF-8: if it was saved as Windows-1252, `+convertEncoding.With("WINDOWS-1252"))
 	}
 	return nil
 }
 
-func (r *Reader) refuse(kind error, text string) error { return &Error{r.line, text, kind} }
+func (r *Reader) lineError(kind error, text string) error { return &Error{r.line, text, kind} }
 
 // Read returns the text as UTF-8, with "\n" as the line end.
 func (r *Reader) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
 		line, ended, err := r.next()
 		if err == nil && !ended && r.RefuseCR {
-			err = r.checkLast(bytes.TrimSuffix(line, []byte("\r")))
+			err = r.checkCROnly(bytes.TrimSuffix(line, []byte("\r")))
 		}
 		if err != nil {
 			return 0, err

@@ -14,7 +14,7 @@ import (
 )
 
 // roleVariable is the environment variable that holds a helper process's role.
-const variable = "ZOOCTL_CHILD"
+const roleVariable = "ZOOCTL_CHILD"
 
 // ErrChildNotCalled means that the program does not call Child.
 var ErrChildNotCalled = errors.New("this program does not call reexec.Child first, so it cannot run itself as a helper")
@@ -36,8 +36,8 @@ func Register(role string, run func() int) bool {
 // first, so that subprocesses do not inherit it.
 func Child() (code int, ok bool) {
 	called.Store(true)
-	run := roles[os.Getenv(variable)]
-	_ = os.Unsetenv(variable) // fails only for an invalid name
+	run := roles[os.Getenv(roleVariable)]
+	_ = os.Unsetenv(roleVariable) // fails only for an invalid name
 	if run == nil {
 		return 0, false
 	}
@@ -56,28 +56,28 @@ func Command(role, title string, env []string) (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(exe)
 	cmd.Args = strings.Fields(title)
-	cmd.Env = append(env[:len(env):len(env)], variable+"="+role)
+	cmd.Env = append(env[:len(env):len(env)], roleVariable+"="+role)
 	return cmd, nil
 }
 
 // procSelfExe refers to the running executable on Linux, even if its file was deleted or replaced.
-const running = "/proc/self/exe"
+const procSelfExe = "/proc/self/exe"
 
 // executable returns the path of this program. An upgrade, or the end of 'go run', may have removed the file.
 func executable() (string, error) {
 	exe, err := os.Executable()
-	mine, gone := os.Stat(running)
+	mine, gone := os.Stat(procSelfExe)
 	if gone != nil || runtime.GOOS != "linux" {
 		return exe, err
 	}
 	if there, err := os.Stat(exe); err == nil && os.SameFile(mine, there) {
 		return exe, nil // prefer the real path, so that process lists show the program's name
 	}
-	return running, nil
+	return procSelfExe, nil
 }
 
 // Is reports whether environ, a NUL-separated environment as in /proc/PID/environ, belongs to a helper with
 // the given role.
 func Is(environ []byte, role string) bool {
-	return strings.Contains("\x00"+string(environ)+"\x00", "\x00"+variable+"="+role+"\x00")
+	return strings.Contains("\x00"+string(environ)+"\x00", "\x00"+roleVariable+"="+role+"\x00")
 }

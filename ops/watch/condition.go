@@ -95,7 +95,7 @@ func isNumeric(field string) bool {
 }
 
 // mentionsKind reports whether the condition explicitly asks for events of kind k.
-func (c Condition) names(k Kind) bool {
+func (c Condition) mentionsKind(k Kind) bool {
 	return c.field == "event" && (c.op == "=" || c.op == "~") && strings.Contains(c.operand, string(k))
 }
 
@@ -118,7 +118,7 @@ func (c Condition) Check(opts Options) error {
 		return bad("the events are created, changed, deleted, children, denied and gap")
 	case c.field == "path" && !isEquality && c.op != "~":
 		return bad("paths cannot be compared numerically: use =, != or ~")
-	case c.field == "path" && c.op == "=" && !opts.reports(c.operand):
+	case c.field == "path" && c.op == "=" && !opts.includes(c.operand):
 		return bad("the watch reports no znode with this path; give the whole path, and -r for one below PATH")
 	}
 	return nil

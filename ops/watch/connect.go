@@ -30,11 +30,11 @@ func (w *Watcher) needsReconnect(err error) bool {
 	return false
 }
 
-func (w *Watcher) reportReachability(alone bool, line string) {
-	if w.reportedUnreachable != alone && w.opts.OnMessage != nil {
+func (w *Watcher) reportReachability(unreachable bool, line string) {
+	if w.reportedUnreachable != unreachable && w.opts.OnMessage != nil {
 		w.opts.OnMessage(line)
 	}
-	w.reportedUnreachable = alone
+	w.reportedUnreachable = unreachable
 }
 
 // resume sets the watch, reads all watched znodes and returns the differences from the cache.
@@ -53,7 +53,7 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 		w.tail = nil
 		return nil, err
 	}
-	if !w.known {
+	if !w.loaded {
 		for _, s := range reads[:len(w.opts.Paths)] {
 			if errors.Is(s.Err, ops.ErrNoAuth) {
 				return nil, &ops.Error{Op: "watch", Path: s.path, Err: s.Err}
@@ -62,8 +62,8 @@ func (w *Watcher) resume(ctx context.Context) ([]Event, error) {
 	}
 	w.reportReachability(false, "a server is reachable again")
 	events := w.compare(reads, tail.Seen())
-	w.looks = pollSchedule{}
-	w.looks.recordPoll(w.nodes)
+	w.polls = pollSchedule{}
+	w.polls.recordPoll(w.nodes)
 	return events, nil
 }
 
@@ -84,7 +84,7 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 
 // dialUpToDate opens a session on a server that has every transaction the Watcher has seen. If the servers
 // turn out to have lost data, it accepts their state instead.
-func (w *Watcher) dialCurrent(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
+func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
 	// The initial dial may wait for a server indefinitely, and would mistake a rejected zxid for an outage.
 	// So it starts without a zxid.

@@ -25,13 +25,13 @@ func Diff(before, after []byte) []string {
 	if !utf8.Valid(before) || !utf8.Valid(after) {
 		return []string{fmt.Sprintf("-%d bytes", len(before)), fmt.Sprintf("+%d bytes", len(after))}
 	}
-	return byLine(before, after)
+	return diffLines(before, after)
 }
 
 // diffLines computes a line diff in two steps, each of which is fast for any input. The first aligns lines
 // that are unique in both values. The second computes a minimal diff of each region in between, where lines
 // repeat. On its own, the second step would give up after about a hundred changes.
-func byLine(before, after []byte) []string {
+func diffLines(before, after []byte) []string {
 	var all, removed, added []string
 	flush := func() {
 		for _, d := range lcs.DiffLines(removed, added) {

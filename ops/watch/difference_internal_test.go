@@ -35,7 +35,7 @@ func TestChildThatWasReadBeforeItsParentWasDeletedStaysDeleted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := w.newDifference()
+	d := w.newReconciler()
 	d.compareAll(slices.Concat(child, parent))
 	var got []string
 	for _, e := range d.events {

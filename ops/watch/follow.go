@@ -30,7 +30,7 @@ type Kinds []Kind
 func (l Limits) wants(e Event) bool { return l.Only == nil || slices.Contains(*l.Only, e.Kind) }
 
 func (l Limits) isFulfilledBy(e Event) bool {
-	return l.Until != nil && (e.Kind != Gap || l.Until.names(Gap)) && l.Until.Of(e)
+	return l.Until != nil && (e.Kind != Gap || l.Until.mentionsKind(Gap)) && l.Until.Of(e)
 }
 
 // Follow yields the results of Next until the limits are reached or Next fails. Later events are left for the
@@ -51,7 +51,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			case !errors.Is(timed.Err(), context.DeadlineExceeded):
 				yield(nil, err)
 				return
-			case len(w.settling.events) > 0:
+			case len(w.debounce.events) > 0:
 				events = w.releaseHeld()
 			case limits.Count > 0 || limits.Until != nil:
 				yield(nil, ErrNotYet)
@@ -61,7 +61,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 			}
 			n, enough := limits.cut(events, &counted)
 			if n < len(events) { // an empty subslice would keep the whole batch in memory
-				w.first = events[n:]
+				w.queued = events[n:]
 			}
 			wanted := slices.DeleteFunc(events[:n:n], func(e Event) bool { return !limits.wants(e) })
 			if ((len(wanted) > 0 || n == 0) && !yield(wanted, nil)) || enough {
@@ -73,7 +73,7 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 
 // NeedsChildren reports whether the limits depend on events of the kind Children: see Options.Children.
 func (l Limits) NeedsChildren() bool {
-	return (l.Only != nil && slices.Contains(*l.Only, Children)) || (l.Until != nil && (l.Until.field == "children" || l.Until.names(Children)))
+	return (l.Only != nil && slices.Contains(*l.Only, Children)) || (l.Until != nil && (l.Until.field == "children" || l.Until.mentionsKind(Children)))
 }
 
 // nextOrWake is like Next, but returns early with no events when it receives from wake.

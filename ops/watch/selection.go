@@ -15,11 +15,11 @@ import (
 // selection decides which znodes a Watcher tracks and reports. Servers cannot watch globs, so a pattern
 // becomes a recursive watch on its literal prefix. Only znodes that could lead to a match are read.
 type selection struct {
-	targets   []target // nil without patterns
-	names     []string // source text of the targets, for State
-	recursive bool     // the caller's original Options.Recursive
-	ignored   []*pattern.Path
-	noKeepers bool
+	targets          []target // nil without patterns
+	names            []string // source text of the targets, for State
+	recursive        bool     // the caller's original Options.Recursive
+	ignored          []*pattern.Path
+	hidePlaceholders bool
 }
 
 // target is a path or a pattern.
@@ -32,9 +32,9 @@ type target struct {
 // servers.
 func newSelection(opts *Options) (selection, error) {
 	s := selection{recursive: opts.Recursive}
-	s.noKeepers = opts.HideKeepers && !recipelayout.NamesKeeper(slices.Concat(opts.Paths, opts.Patterns)...)
+	s.hidePlaceholders = opts.HideKeepers && !recipelayout.MentionsPlaceholder(slices.Concat(opts.Paths, opts.Patterns)...)
 	for _, text := range opts.Ignore {
-		p, err := pattern.Subtrees(text)
+		p, err := pattern.ParseSubtrees(text)
 		if err != nil {
 			return s, err
 		}
@@ -116,33 +116,33 @@ func (s *selection) tracks(path string) bool {
 }
 
 func (s *selection) ignores(path string) bool {
-	return (s.noKeepers && recipelayout.IsKeeper(path)) || slices.ContainsFunc(s.ignored, func(p *pattern.Path) bool { return p.Covers(path) })
+	return (s.hidePlaceholders && recipelayout.IsPlaceholder(path)) || slices.ContainsFunc(s.ignored, func(p *pattern.Path) bool { return p.Covers(path) })
 }
 
 // includes reports whether the caller wants event e. Denied events for ancestors are included, because an
 // unreadable znode may hide matches.
-func (s *selection) reports(e Event) bool {
+func (s *selection) includes(e Event) bool {
 	return e.Kind == Gap || (!s.ignores(e.Path) && s.hasTarget(e.Path, func(r relation) bool {
 		return r.matches || (r.below && s.recursive) || (r.above && e.Kind == Denied)
 	}))
 }
 
 // includes reports whether a watch with these options can produce events for path.
-func (o Options) reports(path string) bool {
+func (o Options) includes(path string) bool {
 	s, _ := newSelection(&o) // Open refuses a malformed pattern
 	if s.targets == nil {
 		for _, top := range o.Paths {
 			s.targets = append(s.targets, target{top: top})
 		}
 	}
-	return strings.HasPrefix(path, "/") && s.reports(Event{Path: path})
+	return strings.HasPrefix(path, "/") && s.includes(Event{Path: path})
 }
 
 // selected returns the events that the caller has asked for.
 func (w *Watcher) selected(events []Event) []Event {
 	s := &w.selection
 	for i, e := range events {
-		if w.countsHiddenKeeper(e.Path, e.Stat) {
+		if w.countsHiddenPlaceholder(e.Path, e.Stat) {
 			events[i].Stat.NumChildren--
 		}
 	}
@@ -154,7 +154,7 @@ func (w *Watcher) selected(events []Event) []Event {
 		names := len(e.Added) + len(e.Removed)
 		isIgnored := func(name string) bool { return s.ignores(ops.Join(e.Path, name)) }
 		e.Added, e.Removed = slices.DeleteFunc(e.Added, isIgnored), slices.DeleteFunc(e.Removed, isIgnored)
-		if s.reports(e) && (names == 0 || len(e.Added)+len(e.Removed) > 0) {
+		if s.includes(e) && (names == 0 || len(e.Added)+len(e.Removed) > 0) {
 			kept = append(kept, e)
 		}
 	}
@@ -163,15 +163,15 @@ func (w *Watcher) selected(events []Event) []Event {
 
 // countsHiddenPlaceholder reports whether stat.NumChildren includes a placeholder znode that should be
 // hidden.
-func (w *Watcher) countsHiddenKeeper(path string, stat ops.Stat) bool {
+func (w *Watcher) countsHiddenPlaceholder(path string, stat ops.Stat) bool {
 	n := w.nodes[path]
 	switch {
-	case !w.selection.noKeepers || n == nil || stat.NumChildren == 0:
+	case !w.selection.hidePlaceholders || n == nil || stat.NumChildren == 0:
 		return false
-	case n.names[recipelayout.Keeper]:
-		return w.nodes[ops.Join(path, recipelayout.Keeper)].stat.Czxid <= stat.Pzxid
+	case n.names[recipelayout.Placeholder]:
+		return w.nodes[ops.Join(path, recipelayout.Placeholder)].stat.Czxid <= stat.Pzxid
 	}
-	return n.listed[recipelayout.Keeper]
+	return n.listed[recipelayout.Placeholder]
 }
 
 // childrenEvents derives the parents' Children events from Created and Deleted events.

@@ -7,7 +7,7 @@ import (
 )
 
 // debouncer buffers events until there has been no change for Options.Settle.
-type settling struct {
+type debouncer struct {
 	events  []Event
 	merged  int // len(events) after the last merge
 	began   time.Time
@@ -16,9 +16,9 @@ type settling struct {
 
 // hold buffers events. Events that Limits.Only filters out do not restart the quiet period.
 func (w *Watcher) hold(events []Event) {
-	s := &w.settling
+	s := &w.debounce
 	if len(s.events) == 0 {
-		*s = settling{began: time.Now()}
+		*s = debouncer{began: time.Now()}
 	}
 	if slices.ContainsFunc(events, w.limits.wants) {
 		s.quietAt = time.Now().Add(w.opts.Settle)
@@ -33,21 +33,21 @@ func (w *Watcher) hold(events []Event) {
 }
 
 func (w *Watcher) releaseHeld() []Event {
-	held := w.settling.events
-	w.settling.events = nil
+	held := w.debounce.events
+	w.debounce.events = nil
 	return Merge(held)
 }
 
 // awaitQuiet waits for the quiet period to pass and then returns true. It returns false as soon as there are
 // more changes to read.
 func (w *Watcher) awaitQuiet(ctx context.Context) bool {
-	if w.tail == nil || time.Now().After(w.settling.quietAt) {
+	if w.tail == nil || time.Now().After(w.debounce.quietAt) {
 		return true // do not hold events during a reconnect, which may take arbitrarily long
 	}
 	if w.batch != nil {
 		return false
 	}
-	timed, cancel := context.WithDeadline(ctx, w.settling.quietAt)
+	timed, cancel := context.WithDeadline(ctx, w.debounce.quietAt)
 	defer cancel()
 	return w.tail.Wait(timed) != nil && ctx.Err() == nil
 }

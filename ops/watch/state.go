@@ -39,7 +39,7 @@ type Memory struct {
 func (w *Watcher) State() *State {
 	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}
-	s.Patterns, s.Rest = w.selection.names, slices.Concat(w.first, w.settling.events)
+	s.Patterns, s.Rest = w.selection.names, slices.Concat(w.queued, w.debounce.events)
 	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
 		n := w.nodes[p]
 		if !n.read {
@@ -61,8 +61,8 @@ func (w *Watcher) restore(s *State) error {
 	for _, m := range s.Znodes {
 		w.add(m.Path, &node{read: true, stat: m.Stat, data: m.Data, listed: set(m.Names)})
 	}
-	w.known = true
+	w.loaded = true
 	w.reportedUpTo = ops.Mark{Zxid: s.Zxid, Time: s.Time}
-	w.first = s.Rest
+	w.queued = s.Rest
 	return nil
 }

@@ -110,7 +110,7 @@ func (o WaitOptions) initialState(w *Watcher) (*waitState, error) {
 		now.patterns = append(now.patterns, newPatternState(text))
 	}
 	for path := range w.Denied() {
-		if w.selection.reports(Event{Kind: Denied, Path: path}) { // it may hide a match
+		if w.selection.includes(Event{Kind: Denied, Path: path}) { // it may hide a match
 			return nil, &ops.Error{Op: "wait", Path: path, Err: ops.ErrNoAuth}
 		}
 	}

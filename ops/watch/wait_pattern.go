@@ -22,7 +22,7 @@ func newPatternState(text string) *patternState {
 func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 	delete(p.matches, path)
 	delete(p.failing, path)
-	if z == nil || !p.selection.reports(Event{Path: path}) {
+	if z == nil || !p.selection.includes(Event{Path: path}) {
 		return
 	}
 	p.matches[path] = true
@@ -33,14 +33,14 @@ func (p *patternState) update(path string, z *Znode, conditions []Condition) {
 
 // hasLiteralMatch reports whether a znode's path equals the pattern literally. Other matches are then
 // ignored.
-func (p *patternState) isName() bool { return p.matches[p.text] }
+func (p *patternState) hasLiteralMatch() bool { return p.matches[p.text] }
 
 // unmet describes one unmet condition, or returns "" if all hold.
 func (p *patternState) unmet(gone bool) string {
 	if c, fails := p.failing[p.text]; fails {
 		return fmt.Sprintf("%s does not have %s", p.text, c)
 	}
-	if p.isName() && !gone {
+	if p.hasLiteralMatch() && !gone {
 		return ""
 	}
 	if gone {

@@ -58,17 +58,17 @@ type Watcher struct {
 	nodes               map[string]*node
 	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
 	readUpTo            int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
-	known               bool         // nodes has been loaded and reflects reportedUpTo
+	loaded              bool         // nodes has been loaded and reflects reportedUpTo
 	batch               []ops.Notice // taken from tail but not yet processed
 	next                ops.Mark     // becomes reportedUpTo once batch is processed
 	deferred            []ops.Notice // postponed to the next batch; see compareAll
-	first               []Event      // returned by the next call to Next
+	queued              []Event      // returned by the next call to Next
 	existing            []string     // the znodes that Options.Initial has yet to report, oldest first
 	opened              bool         // Open has returned
 	selection           selection
-	settling            settling
+	debounce            debouncer
 	limits              Limits // set by Follow
-	looks               pollSchedule
+	polls               pollSchedule
 	reportedUnreachable bool // the user was told that no server is reachable
 
 	closeTail context.CancelFunc
@@ -83,7 +83,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 		return nil, err
 	}
 	w := &Watcher{dial: dial, opts: opts, selection: selection, nodes: make(map[string]*node)}
-	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialCurrent, w.sessionChanged, true
+	w.sessions.Dial, w.sessions.OnChange, w.sessions.HoldsNothing = w.dialUpToDate, w.sessionChanged, true
 	if opts.Recursive {
 		w.opts.Paths = outermost(opts.Paths)
 	}
@@ -95,7 +95,7 @@ func Open(ctx context.Context, dial Dial, opts Options) (*Watcher, error) {
 	for {
 		events, err := w.resume(ctx)
 		if err == nil {
-			w.first, w.opened = concat(w.first, w.selected(events)), true
+			w.queued, w.opened = concat(w.queued, w.selected(events)), true
 			return w, nil
 		}
 		if !errors.Is(err, ops.ErrMissed) {
@@ -136,12 +136,12 @@ func (w *Watcher) Close() {
 // if the servers refuse an identity.
 func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 	w.addInitialEvents()
-	if events := w.first; len(events) > 0 {
-		w.first = nil
+	if events := w.queued; len(events) > 0 {
+		w.queued = nil
 		return events, nil
 	}
 	for {
-		if len(w.settling.events) > 0 && w.awaitQuiet(ctx) {
+		if len(w.debounce.events) > 0 && w.awaitQuiet(ctx) {
 			return w.releaseHeld(), nil
 		}
 		events, err := w.step(ctx)
@@ -173,7 +173,7 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 			return nil, err
 		}
 		notices = slices.DeleteFunc(notices, func(n ops.Notice) bool { return !w.selection.tracks(n.Path) })
-		w.batch, w.next = merged(w.deferred, notices), seen
+		w.batch, w.next = mergeNotices(w.deferred, notices), seen
 	}
 	events, err := w.apply(ctx)
 	if err != nil {
@@ -187,7 +187,7 @@ func (w *Watcher) step(ctx context.Context) ([]Event, error) {
 }
 
 // mergeNotices adds older to notices, summing the counts for equal paths.
-func merged(older, notices []ops.Notice) []ops.Notice {
+func mergeNotices(older, notices []ops.Notice) []ops.Notice {
 	if len(older) == 0 {
 		return notices
 	}

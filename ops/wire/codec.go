@@ -121,7 +121,7 @@ func (d *Decoder) Strings() []string {
 
 // sharedStrings is like Strings, but all strings share one allocation. It suits long, short-lived lists,
 // because retaining one string retains them all.
-func (d *Decoder) names() []string {
+func (d *Decoder) sharedStrings() []string {
 	n := d.Count(4)
 	list := *d
 	for range n {

@@ -21,7 +21,7 @@ func (e *FrameTooLongError) Error() string {
 }
 
 // initialReadSize limits how much ReadFrame allocates before any of a frame's body has arrived.
-const firstRead = 64 << 10
+const initialReadSize = 64 << 10
 
 // ReadFrame reads one frame of at most limit bytes from r, and returns it without the length prefix. It
 // reuses buf if that is large enough. Whatever length the prefix claims, at most 64 KiB are allocated until
@@ -41,7 +41,7 @@ func ReadFrame(r io.Reader, limit int, buf []byte) ([]byte, error) {
 // readBody reads n bytes, doubling the buffer as they come.
 func readBody(r io.Reader, n int, buf []byte) ([]byte, error) {
 	for len(buf) < n {
-		step := min(n-len(buf), max(cap(buf)-len(buf), len(buf), firstRead))
+		step := min(n-len(buf), max(cap(buf)-len(buf), len(buf), initialReadSize))
 		have := len(buf)
 		buf = append(buf, make([]byte, step)...)
 		if _, err := io.ReadFull(r, buf[have:]); err != nil {

@@ -152,7 +152,7 @@ func (m *MultiResult) decode(d *Decoder) {
 		m.Data = d.Bytes()
 		m.Stat.Decode(d)
 	case OpGetChildren:
-		m.Children = d.names()
+		m.Children = d.sharedStrings()
 	default:
 		d.fail(ErrMultiOp)
 	}

@@ -48,7 +48,7 @@ func (a arrival) size() int {
 func (a arrival) admitsAll() bool { return a.size() == 0 }
 
 // acceptsSize reports whether the process can take part in a barrier of size n.
-func (a arrival) fits(n int) bool { return a.size() == 0 || a.size() == n }
+func (a arrival) acceptsSize(n int) bool { return a.size() == 0 || a.size() == n }
 
 // guid returns the name without a sequence number.
 func (a arrival) guid() string { return a.name[:min(len(a.name), recipelayout.GUIDLength)] }
@@ -69,7 +69,7 @@ func byOrder(a, b arrival) int { return cmp.Compare(a.order, b.order) }
 func countable(sorted []arrival, n int) []arrival {
 	counted := make(map[string]arrival, len(sorted))
 	for _, a := range sorted {
-		if a.fits(n) && counted[a.identity()].guid() != a.guid() {
+		if a.acceptsSize(n) && counted[a.identity()].guid() != a.guid() {
 			counted[a.identity()] = a
 		}
 	}
@@ -79,7 +79,7 @@ func countable(sorted []arrival, n int) []arrival {
 // admitOps returns the operations that admit the arrivals in round, a subsequence of sorted. The operations
 // fail if any of those processes has left. They also delete the uncounted znodes that precede the round's
 // last member, whose owners would otherwise conclude that they were admitted.
-func admit(path string, sorted, round []arrival) (txn []wire.MultiOp) {
+func admitOps(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 	for _, a := range sorted {
 		switch {
 		case len(round) == 0:
@@ -93,6 +93,6 @@ func admit(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 	return txn
 }
 
-func errOtherSize(path string, theirs, own int) error {
+func errSizeMismatch(path string, theirs, own int) error {
 	return errOther(path, "other processes are waiting with a barrier size of %d, not %d", theirs, own)
 }

@@ -21,8 +21,8 @@ type Member struct {
 	id   string
 	node string
 
-	opened   int64 // zxid of the transaction that opened the member's round
-	admitted int64 // members whose czxid is at most this value belong to the round
+	openedZxid   int64 // zxid of the transaction that opened the member's round
+	admittedZxid int64 // members whose czxid is at most this value belong to the round
 
 	peers *peers // nil unless Options.Halt is set
 }
@@ -55,7 +55,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		return nil, err
 	}
 	for {
-		err := m.awaitEnd(ctx)
+		err := m.awaitPreviousRound(ctx)
 		if err == nil {
 			err = m.create(ctx)
 		}
@@ -80,7 +80,7 @@ func (m *Member) readyPath() string { return ops.Join(m.path, recipelayout.Barri
 
 // awaitPreviousRound blocks until no round is in progress. If all members of a round have crashed, it deletes
 // the leftover ready znode, which would make Curator and kazoo admit the next process immediately.
-func (m *Member) awaitEnd(ctx context.Context) error {
+func (m *Member) awaitPreviousRound(ctx context.Context) error {
 	running := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, started, err := m.c.Exists(ctx, m.readyPath())
@@ -175,7 +175,7 @@ func (m *Member) leave(ctx context.Context) error {
 			return err == nil, nil, err
 		}
 		_, stat, change, err := m.c.GetW(ctx, ops.Join(m.path, next))
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.opened && arrival{name: next}.size() != 0) { // gone, or waiting for the next round
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.size() != 0) { // gone, or waiting for the next round
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}
@@ -205,8 +205,8 @@ func (m *Member) leaveStep(ctx context.Context, rest []string) (next string, err
 
 // removeReady deletes the ready znode of a round whose last member has crashed.
 func (m *Member) removeReady(ctx context.Context, parent ops.Stat) error {
-	stat, there, err := m.c.Exists(ctx, m.readyPath())
-	if err != nil || !there || stat.Czxid != m.opened {
+	stat, exists, err := m.c.Exists(ctx, m.readyPath())
+	if err != nil || !exists || stat.Czxid != m.openedZxid {
 		return err
 	}
 	return m.deleteReady(ctx, parent)

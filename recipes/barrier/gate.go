@@ -81,7 +81,7 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 		if errors.Is(err, ops.ErrNoNode) {
 			return true, nil, nil
 		}
-		return err == nil && w.isAnother(stat), change, err // a recreated znode means that the gate was open in between
+		return err == nil && w.wasRecreated(stat), change, err // a recreated znode means that the gate was open in between
 	})
 }
 

@@ -19,7 +19,7 @@ import (
 // a verdict for their round: the first write to the ready znode wins. Each of them keeps its znode until
 // there is a verdict, so a member that disappears earlier has crashed. A member signals that its command
 // succeeded by rewriting its own znode, which increments the version.
-const succeeded = recipelayout.ReadySucceeded // any other verdict describes the first failure
+const verdictSucceeded = recipelayout.ReadySucceeded // any other verdict describes the first failure
 
 // EnterHalting is like [Enter], but the member fails fast. If any member's command fails, or another halting
 // member crashes, [Member.Run] terminates its own command and fails with [recipes.ErrHalted].
@@ -35,14 +35,14 @@ type peers struct {
 func (m *Member) halts() bool { return m.peers != nil }
 
 // displayName returns the name under which other members see this process. id may be "".
-func nameOf(id string) string { return cmp.Or(recipelayout.ClientName(id), recipes.Who()) }
+func displayName(id string) string { return cmp.Or(recipelayout.ClientName(id), recipes.Who()) }
 
 // data returns the data of the member's znode.
 func (m *Member) data() []byte {
 	if m.halts() {
-		return []byte(nameOf(m.id) + recipelayout.HaltMark)
+		return []byte(displayName(m.id) + recipelayout.HaltMark)
 	}
-	return []byte(nameOf(m.id))
+	return []byte(displayName(m.id))
 }
 
 // watchVerdict returns a context that is canceled when the round has a verdict. Its cause is errSucceeded, an
@@ -71,7 +71,7 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	}
 }
 
-var errSucceeded = errors.New(succeeded)
+var errSucceeded = errors.New(verdictSucceeded)
 
 // retryWhileUnreachable retries f until a server replies.
 func retryWhileUnreachable(ctx context.Context, f func() error) error {
@@ -94,12 +94,12 @@ func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, adm
 		nodes = append(nodes, ops.Join(m.path, name))
 	}
 	found, err := m.c.ReadAll(ctx, nodes, ops.Want{Data: true})
-	all, admitted = make(map[string]ops.Found), m.admitted
+	all, admitted = make(map[string]ops.Found), m.admittedZxid
 	for i, f := range found {
 		a := arrival{ops.Base(nodes[i]), f.Stat.Czxid}
 		all[a.name] = f
-		if a.admitsAll() && a.order < m.opened && strings.HasSuffix(string(f.Data), recipelayout.HaltMark) {
-			admitted = m.opened
+		if a.admitsAll() && a.order < m.openedZxid && strings.HasSuffix(string(f.Data), recipelayout.HaltMark) {
+			admitted = m.openedZxid
 		}
 	}
 	return all, admitted, err
@@ -132,7 +132,7 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 		switch {
 		case err != nil:
 			return err
-		case verdict == succeeded:
+		case verdict == verdictSucceeded:
 			return errSucceeded
 		case stat.Version > 0:
 			return errtext.New(recipes.ErrHalted, "halted: %s", verdict)
@@ -157,9 +157,9 @@ func (m *Member) awaitVerdict(ctx context.Context) error {
 
 // writeVerdict stores the verdict, unless another has already been stored.
 func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
-	data := readyData(verdict, m.admitted)
-	if verdict == succeeded {
-		data = []byte(succeeded) // older zooctl releases compare the whole value
+	data := readyData(verdict, m.admittedZxid)
+	if verdict == verdictSucceeded {
+		data = []byte(verdictSucceeded) // older zooctl releases compare the whole value
 	}
 	_, err := m.c.Set(ctx, m.readyPath(), data, 0)
 	if isConflict(err) {
@@ -169,12 +169,12 @@ func (m *Member) writeVerdict(ctx context.Context, verdict string) error {
 }
 
 // failureVerdict returns the verdict for a failed command, or "" if the command succeeded.
-func (m *Member) failure(o runner.Outcome, interrupted bool) string {
+func (m *Member) failureVerdict(o runner.Outcome, interrupted bool) string {
 	switch {
 	case o.Code != 0:
-		return fmt.Sprintf("the command of %s has failed with exit code %d", nameOf(m.id), o.Code)
+		return fmt.Sprintf("the command of %s has failed with exit code %d", displayName(m.id), o.Code)
 	case interrupted: // exit code 0 then only indicates a clean shutdown
-		return fmt.Sprintf("the command of %s was interrupted", nameOf(m.id))
+		return fmt.Sprintf("the command of %s was interrupted", displayName(m.id))
 	}
 	return ""
 }
@@ -193,7 +193,7 @@ func (m *Member) report(ctx context.Context, failure string) error {
 	if _, done, err := m.haltingMembers(ctx); err != nil || done < len(m.peers.names) {
 		return err
 	}
-	return m.writeVerdict(ctx, succeeded)
+	return m.writeVerdict(ctx, verdictSucceeded)
 }
 
 // reportEnd publishes the command's result. A halting member then waits for the verdict, which cancels the

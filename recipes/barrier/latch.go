@@ -91,19 +91,19 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		stat, err := l.count(ctx, c)
 		missing := errors.Is(err, ops.ErrNoNode)
 		switch {
-		case missing && w.created == 0:
+		case missing && w.czxid == 0:
 			return false, change, nil // the latch does not exist yet
 		case len(change) > 0:
 			return false, change, nil // it has opened meanwhile
-		case missing, err == nil && w.isAnother(stat):
+		case missing, err == nil && w.wasRecreated(stat):
 			return false, nil, errLatchDeleted
 		}
 		return err == nil && l.Hits >= l.N, change, err
 	}
 	for {
-		soon, cancel := context.WithTimeout(ctx, recheckPeriod+rand.N(recheckPeriod/2))
-		err := reread.Until(soon, try, readState)
-		again := soon.Err() != nil && ctx.Err() == nil
+		recheckCtx, cancel := context.WithTimeout(ctx, recheckPeriod+rand.N(recheckPeriod/2))
+		err := reread.Until(recheckCtx, try, readState)
+		again := recheckCtx.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !again {
 			return err
@@ -118,7 +118,7 @@ func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 		return stat, err
 	}
 	var ok bool
-	if l.N, ok = recipelayout.Count(data); !ok {
+	if l.N, ok = recipelayout.ParseCount(data); !ok {
 		return stat, &ops.Error{Op: "get", Path: l.Path, Err: ErrNoLatch}
 	}
 	return stat, nil

@@ -32,17 +32,17 @@ type Meeting struct {
 	path string
 	n    int
 
-	guid    string // unique ID embedded in the name of this process's znode
-	node    string // the path of the znode; "" if it is not known to exist
-	number  int64  // the sequence number of the znode; -1 without one
-	created int64  // identifies the incarnation of the parent znode
-	before  int64  // the last admitted sequence number when this process arrived
-	version int32  // the parent's version when this process arrived
-	unsure  int64  // ID of the session whose create request got no reply, or 0
+	guid             string // unique ID embedded in the name of this process's znode
+	node             string // the path of the znode; "" if it is not known to exist
+	sequence         int64  // the sequence number of the znode; -1 without one
+	parentCzxid      int64  // identifies the incarnation of the parent znode
+	lastAtArrival    int64  // the last admitted sequence number when this process arrived
+	versionAtArrival int32  // the parent's version when this process arrived
+	unackedSession   int64  // ID of the session whose create request got no reply, or 0
 }
 
 // NewMeeting returns a meeting of n processes at path.
-func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n, number: -1} }
+func NewMeeting(path string, n int) *Meeting { return &Meeting{path: path, n: n, sequence: -1} }
 
 // Join blocks until n processes have joined. This process's znode lives as long as the session of c, which
 // the caller should close soon afterwards. If the session is lost during the wait, Join can be called again
@@ -62,8 +62,8 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	switch through, unknown := m.withdraw(c); {
-	case through:
+	switch admitted, unknown := m.withdraw(c); {
+	case admitted:
 		return nil // the round opened before this process could give up
 	case errors.Is(unknown, errMayBeCounted):
 		return unknown
@@ -78,10 +78,10 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 	for {
 		err := m.watchNode(ctx, c, &deleted)
 		if err == nil {
-			var through bool
+			var admitted bool
 			var change <-chan ops.Event
-			through, change, err = m.readState(ctx, c, deleted)
-			if through {
+			admitted, change, err = m.readState(ctx, c, deleted)
+			if admitted {
 				return nil
 			}
 			if err == nil && change != nil {
@@ -112,7 +112,7 @@ func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan op
 // waitForEither waits for an event on either channel. If the event came from *deleted, it sets *deleted to
 // nil.
 func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan ops.Event) (ops.Event, error) {
-	if reason := await.Refusal(ctx); reason != nil && len(*deleted)+len(change) == 0 {
+	if reason := await.WouldBlockError(ctx); reason != nil && len(*deleted)+len(change) == 0 {
 		return ops.Event{}, reason
 	}
 	select {
@@ -129,7 +129,7 @@ func waitForEither(ctx context.Context, deleted *<-chan ops.Event, change <-chan
 // readState reads the meeting's state and reports whether this process has been admitted. It opens the round
 // if n processes are waiting. Otherwise it returns a watch to wait on, or nil if the state must be reread.
 // deleted is the watch on this process's znode, or nil if the znode is not known to exist.
-func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops.Event) (through bool, change <-chan ops.Event, err error) {
+func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops.Event) (admitted bool, change <-chan ops.Event, err error) {
 	recipe := c.Recipe(m.path)
 	var acl sync.WaitGroup
 	if deleted == nil { // about to create the znode, so prefetch the ACL
@@ -151,14 +151,14 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 		return false, nil, err
 	}
 	if deleted == nil {
-		through, err = m.arrive(ctx, recipe, n, last, stat)
-		return through, nil, err
+		admitted, err = m.arrive(ctx, recipe, n, last, stat)
+		return admitted, nil, err
 	}
-	m.created = stat.Czxid
-	if m.number > last && (n != m.n || int(stat.NumChildren) >= m.n) {
+	m.parentCzxid = stat.Czxid
+	if m.sequence > last && (n != m.n || int(stat.NumChildren) >= m.n) {
 		return m.open(ctx, recipe, n, last, stat.Version, change)
 	}
-	return m.number <= last, change, err
+	return m.sequence <= last, change, err
 }
 
 func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
@@ -173,20 +173,20 @@ var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "the session ended befo
 
 // arrive creates this process's znode, unless an earlier znode of the process was already admitted. If the
 // new znode completes a round, arrive opens the round.
-func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (through bool, err error) {
+func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (admitted bool, err error) {
 	c := recipe.Conn
 	switch {
-	case parent.Czxid != m.created:
-	case m.unsure != 0 && m.unsure != c.SessionID() && last > m.before:
-		m.unsure = 0
+	case parent.Czxid != m.parentCzxid:
+	case m.unackedSession != 0 && m.unackedSession != c.SessionID() && last > m.lastAtArrival:
+		m.unackedSession = 0
 		return false, errMayBeCounted
-	case m.number >= 0 && m.number <= last:
-		through, err := m.wasCounted(ctx, c, n, last, parent.Version)
+	case m.sequence >= 0 && m.sequence <= last:
+		admitted, err := m.wasCounted(ctx, c, n, last, parent.Version)
 		if errors.Is(err, errMayBeCounted) {
 			m.node = "" // there is nothing to withdraw
 		}
-		if through || err != nil {
-			return through, err
+		if admitted || err != nil {
+			return admitted, err
 		}
 	}
 	current := c.SessionID()
@@ -196,15 +196,15 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 			return false, err
 		}
 		if len(countable(waiting, n)) > 0 {
-			return false, errOtherSize(m.path, n, m.n)
+			return false, errSizeMismatch(m.path, n, m.n)
 		}
 	}
-	if m.unsure != current { // otherwise reuse the GUID: the earlier request may still be applied and must not count twice
+	if m.unackedSession != current { // otherwise reuse the GUID: the earlier request may still be applied and must not count twice
 		m.guid = newGUID(m.n, m.ID)
 	}
-	m.node, m.number, m.created, m.unsure = "", -1, parent.Czxid, 0
-	m.before, m.version = last, parent.Version
-	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(nameOf(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
+	m.node, m.sequence, m.parentCzxid, m.unackedSession = "", -1, parent.Czxid, 0
+	m.lastAtArrival, m.versionAtArrival = last, parent.Version
+	create := ops.CreateOp(ops.Join(m.path, m.guid+"-"), []byte(displayName(m.ID)), ops.CreateOptions{Ephemeral: true, Sequential: true})
 	var lists []string
 	if n == m.n && int(parent.NumChildren)+1 >= n { // listing costs O(n), so do it only if this arrival may complete the round
 		lists = []string{m.path}
@@ -220,7 +220,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 		}
 		return m.openIfComplete(ctx, recipe, arrivalsAfter(found[0].Children, last), last, parent.Version)
 	case errors.Is(err, ops.ErrOutcomeUnknown):
-		m.unsure = current
+		m.unackedSession = current
 	case errors.Is(err, ops.ErrNoNode):
 		return false, nil
 	}
@@ -229,7 +229,7 @@ func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last in
 
 // findUnacknowledged looks for the znode of a create request whose answer was lost.
 func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
-	if m.unsure == 0 {
+	if m.unackedSession == 0 {
 		return nil
 	}
 	names, err := c.FreshChildren(ctx, m.path)
@@ -246,12 +246,12 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 }
 
 func (m *Meeting) setNode(node string) error {
-	m.node, m.unsure = node, 0
+	m.node, m.unackedSession = node, 0
 	number, ok := recipelayout.MeetingNumber(ops.Base(node))
 	if !ok || number == math.MaxInt32 { // Apache ZooKeeper gives the last number again and again
 		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
-	m.number = number
+	m.sequence = number
 	return nil
 }
 
@@ -264,7 +264,7 @@ func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, ve
 	}
 	switch round := countable(waiting, n); {
 	case n != m.n && len(round) > 0:
-		return false, nil, errOtherSize(m.path, n, m.n)
+		return false, nil, errSizeMismatch(m.path, n, m.n)
 	case n != m.n: // no process waits for the old n, so it can change
 		if _, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version); isConflict(err) {
 			err = nil
@@ -273,26 +273,26 @@ func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, ve
 	case len(round) < n:
 		return false, change, nil // some of the znodes belong to an earlier round
 	}
-	through, err := m.openIfComplete(ctx, c, waiting, last, version)
-	return through, nil, err
+	admitted, err := m.openIfComplete(ctx, c, waiting, last, version)
+	return admitted, nil, err
 }
 
 // openIfComplete opens a round if enough processes are waiting, unless the parent has changed or one of the
 // processes has left. It reports whether it admitted this process.
-func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []arrival, last int64, version int32) (through bool, err error) {
+func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []arrival, last int64, version int32) (admitted bool, err error) {
 	round := countable(waiting, m.n)
 	if len(round) < m.n {
 		return false, nil
 	}
 	round = round[:m.n]
-	if err = m.letThrough(ctx, c, waiting, round, last, version); isConflict(err) {
+	if err = m.admitRound(ctx, c, waiting, round, last, version); isConflict(err) {
 		return false, nil
 	}
 	return err == nil && slices.ContainsFunc(round, func(a arrival) bool { return a.name == ops.Base(m.node) }), err
 }
 
-func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
-	txn := append(admit(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
+func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
+	txn := append(admitOps(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 	if gaps := gapsBefore(round, last); len(gaps) > 0 {
 		record, err := m.recordGaps(ctx, c.Conn, gaps)
 		if err == nil {
@@ -308,11 +308,11 @@ func (m *Meeting) letThrough(ctx context.Context, c *ops.Recipe, waiting, round 
 
 // withdraw deletes this process's znode and reports whether the process had already been admitted. If no
 // server replies, it closes the session, so that other processes do not keep counting this one.
-func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
+func (m *Meeting) withdraw(c *ops.Conn) (admitted bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
-	mayPass := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
-	err = ops.Retry(ctx, mayPass, func() (err error) {
+	retryable := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
+	err = ops.Retry(ctx, retryable, func() (err error) {
 		if err := m.findUnacknowledged(ctx, c); err != nil || m.node == "" {
 			return err
 		}
@@ -320,13 +320,13 @@ func (m *Meeting) withdraw(c *ops.Conn) (through bool, err error) {
 			return err
 		}
 		data, stat, err := c.Get(ctx, m.path)
-		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.created && m.number >= 0 && m.number <= last {
-			through, err = m.wasCounted(ctx, c, n, last, stat.Version)
+		if n, last, ok := recipelayout.ParseMeeting(data); ok && stat.Czxid == m.parentCzxid && m.sequence >= 0 && m.sequence <= last {
+			admitted, err = m.wasCounted(ctx, c, n, last, stat.Version)
 		}
 		return err
 	})
 	if err == nil || errors.Is(err, ops.ErrNoNode) {
-		return through, nil
+		return admitted, nil
 	}
 	if !errors.Is(err, errMayBeCounted) { // with errMayBeCounted, the znode is already deleted
 		_ = c.Close() // the session expires even if this fails

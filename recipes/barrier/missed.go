@@ -66,7 +66,7 @@ func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists
 	switch {
 	case !ok:
 		return nil, true, errOther(m.path, "%s has other data", missedPath(m.path))
-	case created != m.created: // left over from a deleted barrier at the same path
+	case created != m.parentCzxid: // left over from a deleted barrier at the same path
 		return nil, true, nil
 	}
 	return gaps, true, nil
@@ -92,7 +92,7 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 		gaps[extra].first = gaps[0].first
 		gaps = gaps[extra:]
 	}
-	data := fmt.Appendf(nil, "%d\n", m.created)
+	data := fmt.Appendf(nil, "%d\n", m.parentCzxid)
 	for _, g := range gaps {
 		data = fmt.Appendf(data, "%d-%d\n", g.first, g.last)
 	}
@@ -112,13 +112,13 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
 		err = nil
 	}
-	if err != nil || skippedIn(gaps, m.number, m.number) > 0 {
+	if err != nil || skippedIn(gaps, m.sequence, m.sequence) > 0 {
 		return false, err
 	}
 	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
 	// than the rounds and recorded gaps explain, some round did not record its gaps.
-	passed, rounds := last-m.before-skippedIn(gaps, m.before+1, last), int64(version-m.version)
-	if m.number != last && passed > rounds*int64(max(n, m.n)) { // passed can be smaller if a write only changed n
+	passed, rounds := last-m.lastAtArrival-skippedIn(gaps, m.lastAtArrival+1, last), int64(version-m.versionAtArrival)
+	if m.sequence != last && passed > rounds*int64(max(n, m.n)) { // passed can be smaller if a write only changed n
 		return false, errMayBeSkipped
 	}
 	return true, nil

@@ -44,12 +44,12 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 	created := false // ready was created after the member's znode
 	for {
 		var change <-chan ops.Event
-		var over bool
+		var opened bool
 		if err = nil; deleted == nil {
 			_, own, deleted, err = m.c.GetW(ctx, m.node)
 		}
 		if err == nil {
-			over, in, change, err = m.readOpening(ctx, own, created)
+			opened, in, change, err = m.readOpening(ctx, own, created)
 		}
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
@@ -57,7 +57,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 		case len(deleted) > 0: // the opening may have deleted the znode
 			deleted = nil
 			continue
-		case over:
+		case opened:
 			return in, nil
 		case err == nil && change != nil:
 			var ev ops.Event
@@ -72,32 +72,32 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 
 // readOpening reports whether the barrier has opened, and whether this member was admitted. If the barrier is
 // still closed, it tries to open it, and returns a watch to wait on, or nil if the state must be reread.
-func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (over, in bool, change <-chan ops.Event, err error) {
+func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (opened, in bool, change <-chan ops.Event, err error) {
 	if !created {
-		_, there, change, err := m.c.ExistsW(ctx, m.readyPath())
-		if err == nil && !there {
+		_, exists, change, err := m.c.ExistsW(ctx, m.readyPath())
+		if err == nil && !exists {
 			change, err = m.open(ctx, change)
 		}
-		if err != nil || !there {
+		if err != nil || !exists {
 			return false, false, change, err
 		}
 	}
 	data, stat, err := m.c.Get(ctx, m.readyPath())
 	switch {
 	case errors.Is(err, ops.ErrNoNode): // a kazoo member deletes the ready znode when it starts to leave
-		m.opened, m.admitted = math.MaxInt64, math.MaxInt64
+		m.openedZxid, m.admittedZxid = math.MaxInt64, math.MaxInt64
 		return created, created, nil, nil
 	case err != nil:
 		return false, false, nil, err
 	}
 	verdict, admitted := parseReady(data, stat)
-	m.opened, m.admitted = stat.Czxid, admitted
-	if admitted < own.Czxid && own.Czxid < m.opened {
+	m.openedZxid, m.admittedZxid = stat.Czxid, admitted
+	if admitted < own.Czxid && own.Czxid < m.openedZxid {
 		if _, admitted, err = m.readMembers(ctx); err != nil {
 			return false, false, nil, err
 		}
 	}
-	finished := verdict == succeeded && m.halts() // success requires every halting member, so this one was not in the round
+	finished := verdict == verdictSucceeded && m.halts() // success requires every halting member, so this one was not in the round
 	return true, own.Czxid <= admitted && !finished, nil, nil
 }
 
@@ -118,8 +118,8 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(all, func(a arrival) bool { return a.size() != 0 }); i >= 0 && !all[i].fits(m.n) {
-		return nil, errOtherSize(m.path, all[i].size(), m.n)
+	if i := slices.IndexFunc(all, func(a arrival) bool { return a.size() != 0 }); i >= 0 && !all[i].acceptsSize(m.n) {
+		return nil, errSizeMismatch(m.path, all[i].size(), m.n)
 	}
 	round := countable(all, m.n)
 	if len(round) < m.n {
@@ -130,7 +130,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 		round = round[:m.n]
 		ready = readyData("", round[m.n-1].order)
 	}
-	txn := append(admit(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
+	txn := append(admitOps(m.path, all, round), ops.CreateOp(m.readyPath(), ready, ops.CreateOptions{}))
 	// Bump the parent's version to distinguish this ready znode from the previous round's; see deleteReady.
 	_, err = m.c.Recipe(m.path).Multi(ctx, append(txn, ops.SetOp(m.path, data, parent.Version)))
 	if errors.Is(err, ops.ErrNoAuth) { // members are not required to have write permission

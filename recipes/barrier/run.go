@@ -23,14 +23,14 @@ import (
 // m leaves even if the command fails, so that the other members can finish. A failed command's exit code
 // takes precedence over a wait timeout. If the session is lost, Run terminates the command and reports the
 // loss in the Outcome. A loss during the final wait is reported in the same way.
-func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Duration) (runner.Outcome, error) {
+func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Duration) (runner.Outcome, error) {
 	round, stop := m.watchVerdict(ctx)
 	defer stop()
-	interrupted, callers := false, cmd.Interrupted
+	interrupted, callerHook := false, cmd.Interrupted
 	cmd.Interrupted = func(s syscall.Signal) {
 		interrupted = true
-		if callers != nil {
-			callers(s)
+		if callerHook != nil {
+			callerHook(s)
 		}
 	}
 	if cmd.Env == nil {
@@ -48,9 +48,9 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, patience time.Dura
 		m.withdraw()
 		return o, err
 	}
-	ctx, cancel := await.Within(ctx, patience, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
+	ctx, cancel := await.Within(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
 	defer cancel()
-	if err = m.reportEnd(ctx, round, m.failure(o, interrupted)); err == nil {
+	if err = m.reportEnd(ctx, round, m.failureVerdict(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {
 		m.withdraw()

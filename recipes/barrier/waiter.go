@@ -11,11 +11,11 @@ import (
 type Waiter struct {
 	Path string
 
-	created int64 // 0 until the waiter has seen the znode
+	czxid int64 // 0 until the waiter has seen the znode
 }
 
 // wasRecreated reports whether stat belongs to a different znode than the one the waiter saw first.
-func (w *Waiter) isAnother(stat ops.Stat) bool {
-	w.created = cmp.Or(w.created, stat.Czxid)
-	return stat.Czxid != w.created
+func (w *Waiter) wasRecreated(stat ops.Stat) bool {
+	w.czxid = cmp.Or(w.czxid, stat.Czxid)
+	return stat.Czxid != w.czxid
 }

@@ -51,7 +51,7 @@ func (k *Counter) read(ctx context.Context) (v int64, _ ops.Stat, err error) {
 
 // ensurePersistent must be called before the first write. A lock may have created the znode as a container,
 // which the servers would delete together with the counter's value.
-func (k *Counter) keep(ctx context.Context, stat ops.Stat) error {
+func (k *Counter) ensurePersistent(ctx context.Context, stat ops.Stat) error {
 	if stat.Version != 0 || stat.DataLength > 0 {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (k *Counter) Set(ctx context.Context, v int64) error {
 	for {
 		stat, err := k.c.Stat(ctx, k.path)
 		if err == nil {
-			err = k.keep(ctx, stat)
+			err = k.ensurePersistent(ctx, stat)
 		}
 		if err == nil || errors.Is(err, ops.ErrNoAuth) { // writers are not required to have read permission
 			_, err = k.c.Set(ctx, k.path, data, ops.Any)
@@ -92,7 +92,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 	for {
 		v, stat, err := k.read(ctx)
 		if err == nil {
-			err = k.keep(ctx, stat)
+			err = k.ensurePersistent(ctx, stat)
 		}
 		if errors.Is(err, ops.ErrNoNode) {
 			if err = k.create(ctx); err == nil {
@@ -106,7 +106,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		if delta != 0 && (sum > v) != (delta > 0) {
 			return 0, wrapError(k.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
 		}
-		if done, err := k.setAt(ctx, sum, stat.Version); done || err != nil {
+		if done, err := k.compareAndSet(ctx, sum, stat.Version); done || err != nil {
 			return sum, err
 		}
 	}
@@ -120,10 +120,10 @@ func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bo
 		if err != nil || now != old {
 			return now, false, err
 		}
-		if err := k.keep(ctx, stat); err != nil {
+		if err := k.ensurePersistent(ctx, stat); err != nil {
 			return now, false, err
 		}
-		if done, err := k.setAt(ctx, v, stat.Version); done || err != nil {
+		if done, err := k.compareAndSet(ctx, v, stat.Version); done || err != nil {
 			return v, done, err
 		}
 	}
@@ -144,26 +144,26 @@ func (k *Counter) create(ctx context.Context) error {
 }
 
 // compareAndSet sets the value if the znode has the given version, and reports whether it did.
-func (k *Counter) setAt(ctx context.Context, v int64, version int32) (done bool, err error) {
+func (k *Counter) compareAndSet(ctx context.Context, v int64, version int32) (done bool, err error) {
 	data, err := k.format.Encode(v)
 	if err != nil {
 		return false, wrapError(k.path, err)
 	}
 	// At most one write per version is applied, so a write that got no reply is safe to retry. If the retry
 	// is rejected, either the first attempt or another client has changed the znode.
-	var unsure error
+	var unknownErr error
 	for {
 		err := k.write(ctx, data, version)
 		switch {
 		case err == nil:
 			return true, nil
 		case errors.Is(err, ops.ErrOutcomeUnknown):
-			unsure = err
+			unknownErr = err
 		case errors.Is(err, ops.ErrBadVersion):
-			return false, unsure
+			return false, unknownErr
 		}
 		if !reread.ShouldRetry(ctx, err) {
-			return false, cmp.Or(unsure, err)
+			return false, cmp.Or(unknownErr, err)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, path)
 	if err == nil {
-		err = New(c, path, Text).keep(ctx, stat)
+		err = New(c, path, Text).ensurePersistent(ctx, stat)
 	}
 	if errors.Is(err, ops.ErrNoNode) {
 		_, err = c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})

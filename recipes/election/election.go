@@ -72,8 +72,8 @@ func idOf(data []byte) string {
 	return id
 }
 
-// answerTime limits the wait for a leader to confirm a request to resign.
-var answerTime = 3 * time.Second
+// ackTimeout limits the wait for a leader to confirm a request to resign.
+var ackTimeout = 3 * time.Second
 
 var errNoAnswer = errors.New("the leader does not answer")
 
@@ -88,7 +88,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 		return l.resign(ctx, c, try, false)
 	}
 	if !try {
-		asking, cancel := await.Within(ctx, answerTime, errNoAnswer)
+		asking, cancel := await.Within(ctx, ackTimeout, errNoAnswer)
 		err := l.resign(asking, c, false, true)
 		cancel()
 		if err == nil {
@@ -109,7 +109,7 @@ func Resign(ctx context.Context, c *ops.Conn, l *Leader, now, try bool) error {
 //
 // The first write to the znode is the request, and the second is the acknowledgment. A request from
 // [recipes.Ask] appends a line to the data, whereas the acknowledgment contains only the name.
-func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) error {
+func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, untilAck bool) error {
 	return reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		data, stat, change, err := c.GetW(ctx, l.Node)
 		if err == nil && stat.Version == 0 {
@@ -118,7 +118,7 @@ func (l *Leader) resign(ctx context.Context, c *ops.Conn, try, answer bool) erro
 		if errors.Is(err, ops.ErrBadVersion) {
 			err = nil // another client has already asked
 		}
-		answered := answer && err == nil && stat.Version > 1 && !bytes.ContainsRune(data, '\n')
+		answered := untilAck && err == nil && stat.Version > 1 && !bytes.ContainsRune(data, '\n')
 		return answered || errors.Is(err, ops.ErrNoNode), change, err
 	})
 }

@@ -15,7 +15,7 @@ import (
 // servers become unreachable and when they are back. The sequence stops after an error or when ctx is done.
 func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(line string)) iter.Seq2[*Leader, error] {
 	return func(yield func(*Leader, error) bool) {
-		w, err := watch.Open(ctx, caughtUp(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})
+		w, err := watch.Open(ctx, withSync(dial, path), watch.Options{Paths: []string{path}, Recursive: true, Values: true, OnMessage: onMessage})
 		if err != nil {
 			yield(nil, err)
 			return
@@ -43,7 +43,7 @@ func Follow(ctx context.Context, dial watch.Dial, path string, onMessage func(li
 }
 
 // withSync wraps dial to sync each new session, because a lagging server could return a stale leader.
-func caughtUp(dial watch.Dial, path string) watch.Dial {
+func withSync(dial watch.Dial, path string) watch.Dial {
 	return func(ctx context.Context, seen int64) (*ops.Conn, error) {
 		c, err := dial(ctx, seen)
 		if err != nil {

@@ -40,17 +40,17 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	if err != nil {
 		return nil, err
 	}
-	there := all[:0]
+	present := all[:0]
 	for i, f := range found {
 		switch {
 		case errors.Is(f.Err, ops.ErrNoNode): // it has left in between
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: paths[i], Err: f.Err}
 		default:
-			there = append(there, Entry{ID: names[i], Data: f.Data, Since: f.Stat.Created()})
+			present = append(present, Entry{ID: names[i], Data: f.Data, Since: f.Stat.Created()})
 		}
 	}
-	return there, nil
+	return present, nil
 }
 
 // Gather waits until the group at path has at least n members, and returns their number. With try it
@@ -59,8 +59,8 @@ func Gather(ctx context.Context, c *ops.Conn, path string, n int, try bool) (cou
 	err = reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := c.ChildrenW(ctx, path)
 		if errors.Is(err, ops.ErrNoNode) { // no member has joined yet
-			_, there, made, err := c.ExistsW(ctx, path)
-			if there {
+			_, present, made, err := c.ExistsW(ctx, path)
+			if present {
 				made = nil // look again at once
 			}
 			return false, made, err

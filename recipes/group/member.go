@@ -42,7 +42,7 @@ func (m *Member) interval() time.Duration {
 }
 
 // errNotMember means that the member's name is taken by a persistent znode.
-var errOther = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
+var errNotMember = errtext.New(recipes.ErrBadData, "the name is taken by a persistent znode, which is not a member")
 
 // Stay joins the group at path and keeps m in it until ctx is done, then leaves. It returns the cause of ctx,
 // or the error that prevents membership. If the session is lost, Stay can be called again with a new one.
@@ -79,15 +79,15 @@ func (m *Member) notify(format string, args ...any) {
 	}
 }
 
-// startCheck is the time between the first two checks of a member that has not joined yet.
-const startCheck = 100 * time.Millisecond
+// initialCheckInterval is the time between the first two checks of a member that has not joined yet.
+const initialCheckInterval = 100 * time.Millisecond
 
 // awaitHealthy blocks until the health check succeeds. If starting is set, the checks begin at a short
 // interval that doubles up to m.Every, and failures are not reported until then.
 func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	pause, warned := m.interval(), false
 	if starting {
-		pause = min(startCheck, m.interval())
+		pause = min(initialCheckInterval, m.interval())
 	}
 	for m.Health != nil {
 		err := m.Health(ctx)
@@ -123,7 +123,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		case stat.EphemeralOwner == c.SessionID():
 			return true, nil, nil // created by an earlier request without an answer
 		case stat.EphemeralOwner == 0:
-			return false, nil, &ops.Error{Op: "join", Path: node, Err: errOther}
+			return false, nil, &ops.Error{Op: "join", Path: node, Err: errNotMember}
 		}
 		if !warned && !m.Unique {
 			m.notify("there is a member %s already; this one joins when it has gone", m.id())
@@ -158,11 +158,11 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 
 // watchWhileHealthy returns when the znode has changed, or the member is not healthy.
 func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
-	var ask <-chan time.Time
+	var tick <-chan time.Time
 	if m.Health != nil {
 		t := time.NewTicker(m.interval())
 		defer t.Stop()
-		ask = t.C
+		tick = t.C
 	}
 	for {
 		select {
@@ -170,7 +170,7 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 			return true, ev.Err
 		case <-ctx.Done():
 			return true, context.Cause(ctx)
-		case <-ask:
+		case <-tick:
 			if m.Health(ctx) != nil && ctx.Err() == nil {
 				return false, nil // awaitHealthy notifies the user
 			}
@@ -183,8 +183,8 @@ func (m *Member) leave(c *ops.Conn, node string) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
 	defer cancel()
 	for c.Err() == nil {
-		stat, there, err := c.Exists(ctx, node)
-		if err == nil && there && stat.EphemeralOwner == c.SessionID() {
+		stat, present, err := c.Exists(ctx, node)
+		if err == nil && present && stat.EphemeralOwner == c.SessionID() {
 			err = c.DeleteSurely(ctx, node)
 		}
 		if err == nil {

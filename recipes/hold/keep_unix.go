@@ -28,16 +28,16 @@ func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error
 // KeepUntilReleased is like [Keep], but also returns when another process calls [Release]. It intercepts
 // SIGTERM while it runs; the signal alone does not release the lock.
 func KeepUntilReleased(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
-	terms := make(chan os.Signal, 1)
-	signal.Notify(terms, unix.SIGTERM)
-	defer signal.Stop(terms)
+	sigterm := make(chan os.Signal, 1)
+	signal.Notify(sigterm, unix.SIGTERM)
+	defer signal.Stop(sigterm)
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	ctx, release := context.WithCancel(ctx)
 	defer release()
 	return keep(ctx, held, func(f *os.File) error {
 		requests.Go(func() { // exits when ctx is done
-			awaitRequest(ctx, f, terms)
+			awaitRequest(ctx, f, sigterm)
 			release()
 		})
 		return begun(f.Name())

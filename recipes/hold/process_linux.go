@@ -6,7 +6,7 @@ import "golang.org/x/sys/unix"
 func Ended(pid int) (<-chan struct{}, error) {
 	fd, err := unix.PidfdOpen(pid, 0)
 	if err != nil {
-		return pollEnd(pid) // a kernel before 5.3, or no such process
+		return pollExit(pid) // a kernel before 5.3, or no such process
 	}
 	ended := make(chan struct{})
 	go func() { // runs until process pid exits

@@ -3,4 +3,4 @@
 package hold
 
 // Ended returns a channel that is closed when process pid exits.
-func Ended(pid int) (<-chan struct{}, error) { return pollEnd(pid) }
+func Ended(pid int) (<-chan struct{}, error) { return pollExit(pid) }

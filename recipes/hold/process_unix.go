@@ -15,7 +15,7 @@ const pollInterval = 100 * time.Millisecond
 func Lives(pid int) bool { return pid > 0 && syscall.Kill(pid, 0) != syscall.ESRCH }
 
 // pollExit returns a channel that is closed when process pid exits.
-func pollEnd(pid int) (<-chan struct{}, error) {
+func pollExit(pid int) (<-chan struct{}, error) {
 	if !Lives(pid) {
 		return nil, fmt.Errorf("there is no process %d", pid)
 	}

@@ -43,11 +43,11 @@ func hasRequest(f *os.File) bool {
 }
 
 // awaitRequest blocks until another process requests a release through the lock file f, or ctx is done.
-func awaitRequest(ctx context.Context, f *os.File, terms <-chan os.Signal) {
+func awaitRequest(ctx context.Context, f *os.File, sigterm <-chan os.Signal) {
 	var next <-chan time.Time
 	for pause := firstRequestCheck; ; pause *= 2 {
 		select {
-		case <-terms:
+		case <-sigterm:
 			pause = firstRequestCheck
 		case <-next:
 		case <-ctx.Done():

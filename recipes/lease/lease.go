@@ -43,7 +43,7 @@ type session interface {
 // Lease tracks how long a session's ephemeral znodes are guaranteed to exist. It is safe for concurrent use.
 type Lease struct {
 	c             session
-	heart         *heartbeat
+	heartbeat     *heartbeat
 	nodes         []string
 	usableTimeout time.Duration // the session timeout minus a safety margin
 	grace         atomic.Int64  // the requested grace period, in nanoseconds
@@ -55,7 +55,7 @@ type Lease struct {
 
 	mu      sync.Mutex
 	err     error
-	certain bool // whether a lack of acknowledgments can cause the lease to be lost
+	armed   bool // whether a lack of acknowledgments can cause the lease to be lost
 	stopped bool // Stop was called, so an in-flight heartbeat must not report a loss
 	waiters int  // number of Ready calls in progress
 	ready   bool // Ready has succeeded, so a command may be running
@@ -73,11 +73,11 @@ func Keep(c *ops.Conn, node string, grace time.Duration, more ...string) *Lease 
 
 func keep(c session, grace time.Duration, nodes []string) *Lease {
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Lease{c: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.End(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
+	l := &Lease{c: c, nodes: nodes, usableTimeout: leasetime.Budget{Timeout: c.SessionTimeout()}.Usable(), stop: stop, ended: ctx.Done(), lost: make(chan struct{})}
 	l.SetGrace(grace)
-	l.heart = join(l)
+	l.heartbeat = join(l)
 	l.wg.Go(func() { // exits on Stop or when the lease is lost
-		defer l.heart.leave(l)
+		defer l.heartbeat.leave(l)
 		l.watchDeadline(ctx)
 	})
 	return l
@@ -138,7 +138,7 @@ func (l *Lease) Ready(ctx context.Context) error {
 	l.addWaiters(1)
 	defer l.addWaiters(-1)
 	for {
-		beat := l.heart.nextBeat()
+		beat := l.heartbeat.nextBeat()
 		if done, err := l.tryReady(); done {
 			return err
 		}
@@ -164,7 +164,7 @@ func (l *Lease) tryReady() (done bool, err error) {
 	defer l.mu.Unlock()
 	steady := l.steady()
 	l.ready = l.ready || steady
-	l.certain = l.ready
+	l.armed = l.ready
 	return steady || l.err != nil, l.err
 }
 
@@ -203,8 +203,8 @@ const maxPoll = 250 * time.Millisecond
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.certain = l.certain || (l.waiters == 0 && l.steady()) // while Ready is waiting, leave the arming to it
-	if !l.certain {
+	l.armed = l.armed || (l.waiters == 0 && l.steady()) // while Ready is waiting, leave the arming to it
+	if !l.armed {
 		return maxPoll
 	}
 	return l.lossThreshold() - l.c.Elapsed()

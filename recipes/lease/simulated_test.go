@@ -34,7 +34,7 @@ type simulated struct {
 }
 
 func simulate(t *testing.T, seed uint64, b leasetime.Budget) *simulated {
-	s := &simulated{began: time.Now(), report: b.Report(), random: rand.New(rand.NewPCG(seed, 0))}
+	s := &simulated{began: time.Now(), report: b.ReportDelay(), random: rand.New(rand.NewPCG(seed, 0))}
 	s.delay = s.upTo(b.Heartbeat() / 20)
 	s.ledger.Connect(0, b.Timeout)
 	s.ledger.SetObservers(b.Observers)
@@ -88,9 +88,9 @@ func (s *simulated) request(ctx context.Context, write bool) error {
 		return ops.ErrOutcomeUnknown
 	}
 	if write {
-		s.ledger.Agree(sent)
+		s.ledger.RecordQuorumAck(sent)
 	} else {
-		s.ledger.Hear(sent)
+		s.ledger.RecordReply(sent)
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func (s *simulated) Confirm(ctx context.Context, _ ...string) error {
 }
 
 func (s *simulated) SessionTimeout() time.Duration { return s.ledger.Budget().Timeout }
-func (s *simulated) SuspectAfter() time.Duration   { return s.ledger.Budget().Doubt() }
+func (s *simulated) SuspectAfter() time.Duration   { return s.ledger.Budget().SuspectAfter() }
 func (s *simulated) Elapsed() time.Duration        { return s.now() - s.ledger.Since() }
 func (s *simulated) Steady() bool                  { return s.ledger.Steady(s.now()) }
 func (s *simulated) ConfirmIn() time.Duration      { return s.ledger.Due(s.now()) - s.now() }
@@ -173,7 +173,7 @@ func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 	b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 	eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
 		time.Sleep(s.upTo(s.upTo(b.Timeout)))
-		s.fail(leasetime.Stall+leasetime.ServerChange-4*s.delay, false) // the change includes the requests around it
+		s.fail(leasetime.Stall+leasetime.Failover-4*s.delay, false) // the change includes the requests around it
 		time.Sleep(2 * b.Timeout)
 		if l.Err() != nil || l.Grace() != DefaultGrace {
 			t.Errorf("seed %d: %v, with a grace of %v", seed, l.Err(), l.Grace())
@@ -239,7 +239,7 @@ func TestReadyReportsAnExpiryThatTheHeartbeatFinds(t *testing.T) {
 		defer l.Stop()
 		ready := make(chan error, 1)
 		go func() { ready <- l.Ready(t.Context()) }()
-		<-l.heart.done
+		<-l.heartbeat.done
 		synctest.Wait()
 		close(s.lost)
 		if err := <-ready; !errors.Is(err, ops.ErrSessionExpired) {

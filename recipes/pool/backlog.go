@@ -14,52 +14,52 @@ import (
 type backlog struct {
 	byID map[string]*entry
 
-	runnable  map[taskClass]*taskHeap // each heap is in scheduling order
-	paused    taskHeap                // tasks in retry backoff, ordered by when it ends
-	blocked   map[string][]*entry     // keyed by the task's first dependency
-	leftNeeds map[string]bool         // keys of blocked that are not in the backlog, and so may have finished
+	runnable      map[taskClass]*taskHeap // each heap is in scheduling order
+	paused        taskHeap                // tasks in retry backoff, ordered by when it ends
+	blocked       map[string][]*entry     // keyed by the task's first dependency
+	maybeFinished map[string]bool         // keys of blocked that are not in the backlog, and so may have finished
 }
 
 // taskClass groups tasks that are eligible for the same set of workers.
 type taskClass struct {
 	tags, failedOn string
-	lastTry        bool
+	lastAttempt    bool
 }
 
-func classOf(o order) taskClass {
+func classOf(o descriptor) taskClass {
 	return taskClass{strings.Join(o.Tags, "\x00"), strings.Join(o.FailedOn, "\x00"), o.Failed+1 >= o.Tries}
 }
 
 func newBacklog() *backlog {
 	b := &backlog{byID: make(map[string]*entry)}
-	b.refile()
+	b.reindex()
 	return b
 }
 
 // reindex rebuilds the indexes from byID.
-func (b *backlog) refile() {
+func (b *backlog) reindex() {
 	b.runnable = make(map[taskClass]*taskHeap)
-	b.paused = taskHeap{compare: func(x, y *entry) int { return x.ready.Compare(y.ready) }}
+	b.paused = taskHeap{compare: func(x, y *entry) int { return x.readyAt.Compare(y.readyAt) }}
 	b.blocked = make(map[string][]*entry)
-	b.leftNeeds = make(map[string]bool)
+	b.maybeFinished = make(map[string]bool)
 	now := time.Now()
 	for _, e := range b.byID {
-		b.file(e, now)
+		b.index(e, now)
 	}
 }
 
-func (b *backlog) file(e *entry, now time.Time) {
+func (b *backlog) index(e *entry, now time.Time) {
 	switch {
-	case len(e.order.After) > 0:
-		need := e.order.After[0]
-		b.blocked[need] = append(b.blocked[need], e)
-		if b.byID[need] == nil {
-			b.leftNeeds[need] = true
+	case len(e.desc.After) > 0:
+		dep := e.desc.After[0]
+		b.blocked[dep] = append(b.blocked[dep], e)
+		if b.byID[dep] == nil {
+			b.maybeFinished[dep] = true
 		}
-	case now.Before(e.ready):
+	case now.Before(e.readyAt):
 		heap.Push(&b.paused, e)
 	default:
-		class := classOf(e.order)
+		class := classOf(e.desc)
 		if b.runnable[class] == nil {
 			b.runnable[class] = &taskHeap{compare: runsBefore}
 		}
@@ -72,16 +72,16 @@ func (b *backlog) has(e *entry) bool { return b.byID[e.id] == e }
 func (b *backlog) remove(id string) {
 	delete(b.byID, id)
 	if len(b.blocked[id]) > 0 {
-		b.leftNeeds[id] = true
+		b.maybeFinished[id] = true
 	}
 }
 
 // endPauses moves the tasks whose retry backoff has elapsed to the runnable heaps.
 func (b *backlog) endPauses() {
 	now := time.Now()
-	for b.paused.Len() > 0 && !now.Before(b.paused.first().ready) {
+	for b.paused.Len() > 0 && !now.Before(b.paused.first().readyAt) {
 		if e := b.paused.removeFirst(); b.has(e) {
-			b.file(e, now)
+			b.index(e, now)
 		}
 	}
 }
@@ -103,9 +103,9 @@ func (b *backlog) firstOfEachClass() (first []*entry) {
 
 // removeRunnable offers runnable tasks to place in scheduling order, and removes and returns up to maxTasks
 // of those for which place finds a worker. Once a task cannot be placed, the rest of its class is skipped.
-func (b *backlog) removeRunnable(most int, place func(*entry) bool) (placed []*entry) {
+func (b *backlog) removeRunnable(maxTasks int, place func(*entry) bool) (placed []*entry) {
 	classes := slices.Collect(maps.Values(b.runnable))
-	for len(placed) < most {
+	for len(placed) < maxTasks {
 		classes = slices.DeleteFunc(classes, func(h *taskHeap) bool { return h.Len() == 0 })
 		if len(classes) == 0 {
 			break

@@ -10,21 +10,21 @@ import (
 // backlogOf returns a view with one worker of two slots, and n waiting tasks of each kind. The runnable ones are last.
 func backlogOf(n int) (*view, *member) {
 	v := newView(pool{})
-	m := &member{name: "w.1", profile: profile{Slots: 2}, has: map[string]bool{}}
+	m := &member{name: "w.1", profile: profile{Slots: 2}, assigned: map[string]bool{}}
 	v.members[m.name] = m
 	for i := range n {
 		for _, e := range []*entry{
-			{id: fmt.Sprint("tagged", i), order: order{Tags: []string{"gpu"}}},
-			{id: fmt.Sprint("paused", i), ready: time.Now().Add(time.Hour)},
-			{id: fmt.Sprint("chained", i), order: order{After: []string{fmt.Sprint("chained", i+1)}}},
-			{id: fmt.Sprint("runnable", i), order: order{Priority: 1}},
+			{id: fmt.Sprint("tagged", i), desc: descriptor{Tags: []string{"gpu"}}},
+			{id: fmt.Sprint("paused", i), readyAt: time.Now().Add(time.Hour)},
+			{id: fmt.Sprint("chained", i), desc: descriptor{After: []string{fmt.Sprint("chained", i+1)}}},
+			{id: fmt.Sprint("runnable", i), desc: descriptor{Priority: 1}},
 		} {
-			e.order.Since, e.order.Tries = int64(i), DefaultTries
+			e.desc.Since, e.desc.Tries = int64(i), DefaultTries
 			v.backlog.byID[e.id] = e
 		}
 	}
-	v.backlog.byID[fmt.Sprint("chained", n-1)].order.After = []string{"runnable1"}
-	v.backlog.refile()
+	v.backlog.byID[fmt.Sprint("chained", n-1)].desc.After = []string{"runnable1"}
+	v.backlog.reindex()
 	return v, m
 }
 
@@ -35,12 +35,12 @@ func TestRoundExaminesOnlyTasksThatMayRun(t *testing.T) {
 	v.backlog.removeRunnable(3, func(e *entry) bool {
 		examined = append(examined, e.id)
 		v.choose(e)
-		return e.to != nil
+		return e.target != nil
 	})
 	if want := []string{"tagged0", "runnable0", "runnable1", "runnable2"}; !slices.Equal(examined, want) {
 		t.Errorf("examined %v, want %v", examined, want)
 	}
-	if needs := keys(v.backlog.leftNeeds); !slices.Equal(needs, []string{"runnable1"}) {
+	if needs := keys(v.backlog.maybeFinished); !slices.Equal(needs, []string{"runnable1"}) {
 		t.Errorf("the next round asks for the fates of %v, want only that of the task that a worker has got", needs)
 	}
 }
@@ -51,15 +51,15 @@ func BenchmarkRound(b *testing.B) {
 		b.Run(fmt.Sprint(waiting), func(b *testing.B) {
 			v, m := backlogOf(waiting / 4)
 			for b.Loop() {
-				if _, err := v.dropFinishedNeeds(b.Context()); err != nil {
+				if _, err := v.dropFinishedDependencies(b.Context()); err != nil {
 					b.Fatal(err)
 				}
 				e := v.plan(1)[0]
 				v.nextWakeup()
-				clear(m.has)
-				e.order.Since += int64(waiting)
+				clear(m.assigned)
+				e.desc.Since += int64(waiting)
 				v.backlog.byID[e.id] = e
-				v.backlog.file(e, time.Now())
+				v.backlog.index(e, time.Now())
 			}
 		})
 	}

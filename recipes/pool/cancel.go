@@ -135,7 +135,7 @@ func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) 
 		return err == nil, cmp.Or(err, ops.ErrNoNode)
 	}
 	e := list[0]
-	e.order.Why = "cancelled"
+	e.desc.Why = "cancelled"
 	_, err = p.c.Multi(ctx, append(p.withdrawOps(e, ops.Any), p.markDeadOps(e, resultHeader{}, payload, nil)...))
 	return errors.Is(err, ops.ErrNoNode), err
 }

@@ -33,7 +33,7 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 	output := job.NewOutput(c, s)
 	return func(ctx context.Context, j Job) Ending {
 		out, messages := &tail{limit: j.Output}, &tail{limit: 1 << 10}
-		try := job.Try{
+		try := job.Attempt{
 			Command: c, Number: j.Try, Slot: j.Slot, Item: &runner.Item{Data: j.Payload, Line: j.Line}, Placeholder: placeholder, NoStdin: s.NoStdin,
 			Output: output, Label: j.Payload, Result: out, Messages: messages,
 			Lock: job.Lock{Node: j.Node, Fence: j.Fence}, Env: []string{EnvTask + "=" + j.Task},

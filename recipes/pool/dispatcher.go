@@ -97,7 +97,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 				await.Pause(ctx, pause.Next())
 			}
 			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
-			d.readAgain()
+			d.invalidate()
 		}
 	}
 	return nil
@@ -135,7 +135,7 @@ func (d *dispatcher) round(ctx context.Context) error {
 		} else if moved {
 			continue
 		}
-		batch := d.plan(batchOrders)
+		batch := d.plan(assignBatchSize)
 		if len(batch) == 0 {
 			return d.balance(ctx)
 		}
@@ -146,7 +146,7 @@ func (d *dispatcher) round(ctx context.Context) error {
 }
 
 // assignBatchSize is the maximum number of tasks assigned in one transaction.
-const batchOrders = 100
+const assignBatchSize = 100
 
 // commit applies operations if this dispatcher is still elected.
 func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
@@ -164,55 +164,55 @@ func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 	all := make([]wire.MultiOp, 0, 2*len(batch))
 	for _, e := range batch {
-		all = append(all, d.move(e)...)
+		all = append(all, d.moveOps(e)...)
 	}
 	return d.commit(ctx, all)
 }
 
 // moveOps returns the operations that move a task to its chosen worker, or back to the waiting list if none
 // was chosen. They fail if a worker has started the task since it was read.
-func (d *dispatcher) move(e *entry) []wire.MultiOp {
+func (d *dispatcher) moveOps(e *entry) []wire.MultiOp {
 	to := entry{id: e.id}
-	if e.to != nil {
-		to.worker = e.to.name
+	if e.target != nil {
+		to.worker = e.target.name
 	}
 	from := d.withdrawOps(e, e.stat.Version)
 	if m := d.members[e.worker]; m != nil && m.gone {
 		from = from[:1] // a dead worker needs no notice
 	}
-	return append(from, txn.Create(d.node(&to), marshalJSON(e.order)))
+	return append(from, txn.Create(d.node(&to), marshalJSON(e.desc)))
 }
 
 // reassign moves a dead worker's tasks to other workers and deletes its given/WORKER znode. Each task that
 // the worker had started is charged a failed attempt.
 func (d *dispatcher) reassign(ctx context.Context, m *member) error {
-	list, err := d.read(ctx, newEntries(m.name, keys(m.has)))
+	list, err := d.read(ctx, newEntries(m.name, keys(m.assigned)))
 	if err != nil {
 		return err
 	}
 	var all []wire.MultiOp
 	for _, e := range list {
 		if e.started() {
-			e.order.Failed++
-			e.order.Why = "its worker " + recipelayout.WorkerName(m.name) + " was lost"
+			e.desc.Failed++
+			e.desc.Why = "its worker " + recipelayout.WorkerName(m.name) + " was lost"
 		}
-		if e.order.Failed >= e.order.Tries {
+		if e.desc.Failed >= e.desc.Tries {
 			if err := d.markDead(ctx, e); err != nil {
 				return err
 			}
 			continue
 		}
 		d.choose(e)
-		if all = append(all, d.move(e)...); len(all) >= 2*batchOrders {
+		if all = append(all, d.moveOps(e)...); len(all) >= 2*assignBatchSize {
 			if err := d.commit(ctx, all); err != nil {
 				return err
 			}
 			all = nil
 		}
 	}
-	folder := d.subpath(given, m.name)
-	err = d.commit(ctx, append(all, txn.Delete(folder)))
-	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == folder) {
+	dir := d.subpath(given, m.name)
+	err = d.commit(ctx, append(all, txn.Delete(dir)))
+	if err == nil || (errors.Is(err, ops.ErrNoNode) && failedPath(err) == dir) {
 		delete(d.members, m.name) // ErrNoNode means that the worker deleted the znode itself
 		return nil
 	}
@@ -223,21 +223,21 @@ func (d *dispatcher) reassign(ctx context.Context, m *member) error {
 func (d *dispatcher) markDead(ctx context.Context, e *entry) error {
 	payload, _, err := d.c.Get(ctx, d.subpath(tasks, e.id))
 	if errors.Is(err, ops.ErrNoNode) {
-		e.order.Why = noPayload
+		e.desc.Why = noPayload
 	} else if err != nil {
 		return err
 	}
 	if err := d.commit(ctx, append([]wire.MultiOp{txn.Delete(d.node(e))}, d.pool.markDeadOps(e, resultHeader{}, payload, nil)...)); err != nil {
 		return err
 	}
-	d.notify("task %s is dead after %d tries: %s", e.id, e.order.Failed, e.order.Why)
+	d.notify("task %s is dead after %d tries: %s", e.id, e.desc.Failed, e.desc.Why)
 	return nil
 }
 
 // resolveDependencies unblocks the tasks whose dependencies are done, and marks those that depend on a dead
 // task as dead.
 func (d *dispatcher) resolveDependencies(ctx context.Context) error {
-	doomed, err := d.dropFinishedNeeds(ctx)
+	doomed, err := d.dropFinishedDependencies(ctx)
 	if err != nil {
 		return err
 	}
@@ -254,13 +254,13 @@ func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 // have just joined.
 func (d *dispatcher) balance(ctx context.Context) error {
 	for _, from := range d.overloaded() {
-		list, err := d.read(ctx, newEntries(from.name, keys(from.has)))
+		list, err := d.read(ctx, newEntries(from.name, keys(from.assigned)))
 		if err != nil {
 			return err
 		}
 		var all []wire.MultiOp
 		for _, e := range d.movable(from, list) {
-			all = append(all, d.move(e)...)
+			all = append(all, d.moveOps(e)...)
 		}
 		if len(all) == 0 {
 			continue

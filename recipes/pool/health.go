@@ -15,7 +15,7 @@ import (
 const maxFailedOn = 8
 
 // recordFailure records a failed attempt on the given worker.
-func (o *order) recordFailure(worker, why string) {
+func (o *descriptor) recordFailure(worker, why string) {
 	name := recipelayout.WorkerName(worker)
 	others := slices.DeleteFunc(slices.Clone(o.FailedOn), func(n string) bool { return n == name })
 	o.Failed, o.Why, o.FailedOn = o.Failed+1, why, append(others[max(len(others)+1-maxFailedOn, 0):], name)
@@ -23,7 +23,7 @@ func (o *order) recordFailure(worker, why string) {
 
 // failureRank returns -1 if the task has not failed on m. Otherwise, the more recent the failure, the higher
 // the rank.
-func (m *member) lastFailure(o order) int {
+func (m *member) failureRank(o descriptor) int {
 	return slices.Index(o.FailedOn, recipelayout.WorkerName(m.name))
 }
 
@@ -31,16 +31,16 @@ func (m *member) lastFailure(o order) int {
 // current load. Workers on which the task has not failed are preferred, followed by the one on which it
 // failed longest ago. A task never waits for a failing worker or spends its last attempt on one, unless there
 // are no others.
-func (v *view) suitedTo(o order) func(*member) bool {
+func (v *view) eligibleFor(o descriptor) func(*member) bool {
 	const none = math.MaxInt
 	healthy, failing := none, none // the lowest failureRank in each group
 	for _, m := range v.members {
 		switch {
 		case !m.takesTasks() || !m.hasTags(o):
 		case m.profile.Failing:
-			failing = min(failing, m.lastFailure(o))
+			failing = min(failing, m.failureRank(o))
 		default:
-			healthy = min(healthy, m.lastFailure(o))
+			healthy = min(healthy, m.failureRank(o))
 		}
 	}
 	return func(m *member) bool {
@@ -48,38 +48,38 @@ func (v *view) suitedTo(o order) func(*member) bool {
 		case !m.hasTags(o):
 			return false
 		case healthy == none:
-			return m.lastFailure(o) <= failing
+			return m.failureRank(o) <= failing
 		case m.profile.Failing && o.Failed+1 >= o.Tries:
 			return false
 		}
-		return m.lastFailure(o) <= healthy
+		return m.failureRank(o) <= healthy
 	}
 }
 
 // startBackoff delays the next assignment to a failing worker, with exponential backoff.
-func (m *member) startRest() {
+func (m *member) startBackoff() {
 	if !m.profile.Failing {
-		m.rests = 0
+		m.backoffCount = 0
 		return
 	}
-	m.rests++
-	m.restsUntil = time.Now().Add(job.Rests.After(m.rests))
+	m.backoffCount++
+	m.backoffUntil = time.Now().Add(job.FailingBackoff.After(m.backoffCount))
 }
 
 // finalStates looks up the eventual result of each task, for [job.Health].
-func (w *worker) fates(ctx context.Context, ids []string) (map[string]job.Fate, error) {
+func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.FinalState, error) {
 	states, err := w.states(ctx, ids)
-	fates := make(map[string]job.Fate, len(ids))
+	finalStates := make(map[string]job.FinalState, len(ids))
 	for _, id := range ids {
 		switch states[id] {
 		case tasks:
 		case done:
-			fates[id] = job.DoneElsewhere
+			finalStates[id] = job.DoneElsewhere
 		default:
-			fates[id] = job.NoEvidence
+			finalStates[id] = job.NoEvidence
 		}
 	}
-	return fates, err
+	return finalStates, err
 }
 
 // publishHealth tells the dispatcher and the user whether this worker is failing.

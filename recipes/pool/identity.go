@@ -31,7 +31,7 @@ func (w *worker) stillOwnedOp(j *assignment) wire.MultiOp {
 // verify reports whether the worker still owns the same incarnation of the task that it read. If not, it
 // drops and cancels the job.
 func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err error) {
-	folder, err := w.c.Stat(ctx, w.subpath(given, w.name))
+	dir, err := w.c.Stat(ctx, w.subpath(given, w.name))
 	if err != nil {
 		return false, err
 	}
@@ -44,7 +44,7 @@ func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err err
 		w.jobs.drop(j)
 		return false, nil
 	}
-	j.verifiedAt.Store(folder.Version)
+	j.verifiedAt.Store(dir.Version)
 	return true, nil
 }
 
@@ -61,7 +61,7 @@ func (w *worker) verifyAll(ctx context.Context, version int32) error {
 
 // verifyAttempts verifies last and next, and returns nil in place of either if the worker no longer owns its
 // task.
-func (w *worker) verifyTries(ctx context.Context, last *finishedTry, next *assignment) (*finishedTry, *assignment, error) {
+func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next *assignment) (*finishedAttempt, *assignment, error) {
 	if last != nil {
 		if owned, err := w.verify(ctx, last.job); err != nil {
 			return last, next, err

@@ -11,20 +11,20 @@ import (
 // gets one task at a time.
 func (m *member) freeCapacity() int {
 	switch {
-	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.restsUntil):
+	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.backoffUntil):
 		return 0
 	case m.profile.Failing:
-		return 1 - len(m.has)
+		return 1 - len(m.assigned)
 	}
-	return 2*m.profile.Slots + 1 - len(m.has)
+	return 2*m.profile.Slots + 1 - len(m.assigned)
 }
 
 // freeSlots returns how many more tasks the worker could start now.
-func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.has)) }
+func (m *member) freeSlots() int { return min(m.freeCapacity(), m.profile.Slots-len(m.assigned)) }
 
 func (m *member) takesTasks() bool { return !m.gone && !m.profile.Drain && m.profile.Slots > 0 }
 
-func (m *member) hasTags(o order) bool {
+func (m *member) hasTags(o descriptor) bool {
 	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
 }
 
@@ -32,60 +32,60 @@ func (m *member) hasTags(o order) bool {
 // counts the task as assigned to that worker.
 func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
 
-func (v *view) chooseBy(e *entry, room func(*member) int) {
-	e.to = nil
-	isSuited := v.suitedTo(e.order)
+func (v *view) chooseBy(e *entry, capacity func(*member) int) {
+	e.target = nil
+	isEligible := v.eligibleFor(e.desc)
 	for _, m := range v.members {
-		if room(m) > 0 && isSuited(m) && (e.to == nil || m.less(e.to)) {
-			e.to = m
+		if capacity(m) > 0 && isEligible(m) && (e.target == nil || m.less(e.target)) {
+			e.target = m
 		}
 	}
-	if e.to != nil {
-		e.to.has[e.id] = true
-		e.to.remember(&entry{id: e.id, worker: e.to.name, order: e.order})
-		e.to.startRest()
+	if e.target != nil {
+		e.target.assigned[e.id] = true
+		e.target.remember(&entry{id: e.id, worker: e.target.name, desc: e.desc})
+		e.target.startBackoff()
 	}
 }
 
 // less compares the loads of two workers, and their names if the loads are equal.
 func (m *member) less(o *member) bool {
-	a, b := len(m.has)*o.profile.Slots, len(o.has)*m.profile.Slots
+	a, b := len(m.assigned)*o.profile.Slots, len(o.assigned)*m.profile.Slots
 	return a < b || (a == b && m.name < o.name)
 }
 
 // plan chooses workers for up to maxTasks waiting tasks, as capacity allows. It removes these tasks from the
 // backlog; they are reread if the assignment fails.
-func (v *view) plan(most int) []*entry {
-	room := 0
+func (v *view) plan(maxTasks int) []*entry {
+	capacity := 0
 	for _, m := range v.members {
-		room += max(m.freeCapacity(), 0)
+		capacity += max(m.freeCapacity(), 0)
 	}
 	v.backlog.endPauses()
-	roomFor := v.roomByPriority()
-	return v.backlog.removeRunnable(min(most, room), func(e *entry) bool {
-		v.chooseBy(e, roomFor(e))
-		return e.to != nil
+	capacityFor := v.capacityByPriority()
+	return v.backlog.removeRunnable(min(maxTasks, capacity), func(e *entry) bool {
+		v.chooseBy(e, capacityFor(e))
+		return e.target != nil
 	})
 }
 
 // dropFinishedDependencies removes completed tasks from the dependency lists of blocked tasks. It returns the
 // tasks that depend on a dead or missing task.
-func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err error) {
+func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entry, err error) {
 	var blocked []*entry
 	var ended []string
-	for need := range v.backlog.leftNeeds {
-		if !v.isOpen(need) {
-			ended = append(ended, need)
-			blocked = append(blocked, v.backlog.blocked[need]...)
+	for dep := range v.backlog.maybeFinished {
+		if !v.isUnfinished(dep) {
+			ended = append(ended, dep)
+			blocked = append(blocked, v.backlog.blocked[dep]...)
 		}
 	}
 	blocked = slices.DeleteFunc(blocked, func(e *entry) bool { return !v.backlog.has(e) })
 	slices.SortFunc(blocked, runsBefore)
 	unknown := make(map[string]bool)
 	for _, e := range blocked {
-		for _, need := range e.order.After {
-			if !v.isOpen(need) {
-				unknown[need] = true
+		for _, dep := range e.desc.After {
+			if !v.isUnfinished(dep) {
+				unknown[dep] = true
 			}
 		}
 	}
@@ -93,20 +93,20 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err 
 	if err != nil {
 		return nil, err
 	}
-	for _, need := range ended {
-		delete(v.backlog.blocked, need)
-		delete(v.backlog.leftNeeds, need)
+	for _, dep := range ended {
+		delete(v.backlog.blocked, dep)
+		delete(v.backlog.maybeFinished, dep)
 	}
 	for _, e := range blocked {
-		e.order.After = slices.DeleteFunc(e.order.After, func(need string) bool { return states[need] == done })
-		v.backlog.file(e, time.Now())
-		i := slices.IndexFunc(e.order.After, func(need string) bool { return unknown[need] && states[need] != tasks })
+		e.desc.After = slices.DeleteFunc(e.desc.After, func(dep string) bool { return states[dep] == done })
+		v.backlog.index(e, time.Now())
+		i := slices.IndexFunc(e.desc.After, func(dep string) bool { return unknown[dep] && states[dep] != tasks })
 		if i >= 0 {
-			need := e.order.After[i]
+			dep := e.desc.After[i]
 			dying := *e // leave e unchanged in the view, in case the dependency is revived first
-			dying.order.Why = needsDead(need)
-			if states[need] == dead {
-				dying.deadNeed = need
+			dying.desc.Why = deadDependencyReason(dep)
+			if states[dep] == dead {
+				dying.deadDependency = dep
 			}
 			unrunnable = append(unrunnable, &dying)
 		}
@@ -115,12 +115,12 @@ func (v *view) dropFinishedNeeds(ctx context.Context) (unrunnable []*entry, err 
 }
 
 // isUnfinished reports whether the view lists a task as waiting or assigned.
-func (v *view) isOpen(id string) bool {
+func (v *view) isUnfinished(id string) bool {
 	if v.backlog.byID[id] != nil {
 		return true
 	}
 	for _, m := range v.members {
-		if m.has[id] {
+		if m.assigned[id] {
 			return true
 		}
 	}
@@ -155,12 +155,12 @@ func (v *view) movable(from *member, had []*entry) []*entry {
 	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // least urgent first
 	var moved []*entry
 	for _, e := range had {
-		if e.started() || len(from.has) <= from.profile.Slots {
+		if e.started() || len(from.assigned) <= from.profile.Slots {
 			continue
 		}
 		v.chooseBy(e, (*member).freeSlots)
-		if e.to != nil { // necessarily a different worker, since from has no free slot
-			delete(from.has, e.id)
+		if e.target != nil { // necessarily a different worker, since from has no free slot
+			delete(from.assigned, e.id)
 			moved = append(moved, e)
 		}
 	}

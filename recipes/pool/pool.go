@@ -73,10 +73,10 @@ func (p pool) subpath(names ...string) string {
 }
 
 // subpaths returns the paths of the named children of dir, which is relative to the pool's path.
-func (p pool) subpaths(folder string, names []string) []string {
+func (p pool) subpaths(dir string, names []string) []string {
 	paths := make([]string, len(names))
 	for i, name := range names {
-		paths[i] = p.subpath(folder, name)
+		paths[i] = p.subpath(dir, name)
 	}
 	return paths
 }
@@ -146,7 +146,7 @@ func parseSettings(path string, data []byte) (s Settings, err error) {
 // createChildren creates the children of the pool's znode, unless they exist.
 func (p pool) createChildren(ctx context.Context) error {
 	var all []wire.MultiOp
-	for _, name := range recipelayout.Folders(recipelayout.Pool) {
+	for _, name := range recipelayout.ParentZnodes(recipelayout.Pool) {
 		all = append(all, txn.Create(p.subpath(name), nil))
 	}
 	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: a duplicate create is rejected
@@ -174,10 +174,10 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 // pool exists.
 func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	var complete bool
-	var folderRead sync.WaitGroup
-	folderRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // after a failure it is read again below
+	var dirRead sync.WaitGroup
+	dirRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // after a failure it is read again below
 	data, _, err := p.c.Get(ctx, p.path)
-	folderRead.Wait()
+	dirRead.Wait()
 	if errors.Is(err, ops.ErrNoNode) && create {
 		if created, err := p.create(ctx, Settings{}); created || err != nil {
 			return Settings{}.withDefaults(), err

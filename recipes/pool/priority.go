@@ -20,28 +20,28 @@ import (
 // only while priorities differ.
 
 // priorityCutoffs maps each worker to the most urgent priority among a set of tasks that it could run.
-type bars map[*member]int
+type priorityCutoffs map[*member]int
 
 // outranks reports whether the worker could do a task that is more urgent than priority.
-func (b bars) outranks(m *member, priority int) bool {
+func (b priorityCutoffs) outranks(m *member, priority int) bool {
 	best, ok := b[m]
 	return ok && best < priority
 }
 
 // cutoffsFor computes the cutoffs for list, which must be in scheduling order. A task does not count for the
 // worker that it is assigned to.
-func (v *view) barsOf(list []*entry) bars {
-	b := make(bars)
+func (v *view) cutoffsFor(list []*entry) priorityCutoffs {
+	b := make(priorityCutoffs)
 	open := slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.takesTasks() })
 	for _, e := range list {
 		if !slices.ContainsFunc(open, func(m *member) bool { return m.name != e.worker }) {
 			continue
 		}
-		isSuited := v.suitedTo(e.order)
+		isEligible := v.eligibleFor(e.desc)
 		open = slices.DeleteFunc(open, func(m *member) bool {
-			barred := m.name != e.worker && isSuited(m)
+			barred := m.name != e.worker && isEligible(m)
 			if barred {
-				b[m] = e.order.Priority
+				b[m] = e.desc.Priority
 			}
 			return barred
 		})
@@ -50,17 +50,17 @@ func (v *view) barsOf(list []*entry) bars {
 }
 
 // hasQueue reports whether the worker has more tasks than slots.
-func (m *member) hasQueue() bool { return !m.gone && len(m.has) > m.profile.Slots }
+func (m *member) hasQueue() bool { return !m.gone && len(m.assigned) > m.profile.Slots }
 
 // forEachMaybeQueued calls f for each task of every worker that has more tasks than slots, skipping tasks
 // that are known to have started. known is nil if the task's descriptor is not cached.
-func (v *view) mayBeQueued(f func(m *member, id string, known *entry)) {
+func (v *view) forEachMaybeQueued(f func(m *member, id string, known *entry)) {
 	for _, m := range v.members {
 		if !m.hasQueue() {
 			continue
 		}
-		for id := range m.has {
-			if known := m.orders[id]; known == nil || !known.started() {
+		for id := range m.assigned {
+			if known := m.descriptors[id]; known == nil || !known.started() {
 				f(m, id, known)
 			}
 		}
@@ -70,14 +70,14 @@ func (v *view) mayBeQueued(f func(m *member, id string, known *entry)) {
 // queued returns the queued tasks of all workers, in scheduling order.
 func (v *view) queued() (all []*entry) {
 	unstarted := make(map[*member][]*entry)
-	v.mayBeQueued(func(m *member, _ string, known *entry) {
+	v.forEachMaybeQueued(func(m *member, _ string, known *entry) {
 		if known != nil {
 			unstarted[m] = append(unstarted[m], known)
 		}
 	})
 	for m, list := range unstarted {
 		slices.SortFunc(list, runsBefore)
-		aboutToStart := max(m.profile.Slots-(len(m.has)-len(list)), 0)
+		aboutToStart := max(m.profile.Slots-(len(m.assigned)-len(list)), 0)
 		all = append(all, list[aboutToStart:]...)
 	}
 	slices.SortFunc(all, runsBefore)
@@ -87,11 +87,11 @@ func (v *view) queued() (all []*entry) {
 // queuedPriorities returns bounds on the priorities of the queued tasks. If there are none, first > last.
 func (v *view) queuedPriorities() (first, last int) {
 	first, last = math.MaxInt, math.MinInt
-	v.mayBeQueued(func(_ *member, _ string, known *entry) {
+	v.forEachMaybeQueued(func(_ *member, _ string, known *entry) {
 		if known == nil {
 			first, last = min(first, 0), max(last, MaxPriority)
 		} else {
-			first, last = min(first, known.order.Priority), max(last, known.order.Priority)
+			first, last = min(first, known.desc.Priority), max(last, known.desc.Priority)
 		}
 	})
 	return first, last
@@ -100,14 +100,14 @@ func (v *view) queuedPriorities() (first, last int) {
 // capacityByPriority returns a function that gives each worker's capacity for a task. The capacity is 0 if
 // the worker could run a more urgent task that is queued elsewhere. The function must be called for tasks in
 // scheduling order.
-func (v *view) roomByPriority() func(*entry) func(*member) int {
+func (v *view) capacityByPriority() func(*entry) func(*member) int {
 	priority, _ := v.queuedPriorities()
-	var urgent bars
+	var urgent priorityCutoffs
 	return func(e *entry) func(*member) int {
-		if e.order.Priority > priority {
-			urgent = v.barsOf(v.queued())
+		if e.desc.Priority > priority {
+			urgent = v.cutoffsFor(v.queued())
 		}
-		priority = e.order.Priority
+		priority = e.desc.Priority
 		return func(m *member) int {
 			if urgent.outranks(m, priority) {
 				return 0
@@ -120,11 +120,11 @@ func (v *view) roomByPriority() func(*entry) func(*member) int {
 // misplaced returns, for each worker, the queued tasks that should be moved away. A task moves to another
 // worker's free slot if there is one. Otherwise it returns to the waiting list if it would start before a
 // more urgent task.
-func (v *view) misplaced(waiting bars) map[*member][]*entry {
+func (v *view) misplaced(waiting priorityCutoffs) map[*member][]*entry {
 	leaving := make(map[*member][]*entry)
 	leave := func(e *entry) {
 		from := v.members[e.worker]
-		delete(from.has, e.id)
+		delete(from.assigned, e.id)
 		leaving[from] = append(leaving[from], e)
 	}
 	free := 0
@@ -133,24 +133,24 @@ func (v *view) misplaced(waiting bars) map[*member][]*entry {
 	}
 	var staying []*entry
 	for _, e := range v.queued() {
-		if e.to = nil; free > 0 {
+		if e.target = nil; free > 0 {
 			v.chooseBy(e, func(m *member) int {
-				if waiting.outranks(m, e.order.Priority+1) { // leave the slot to a waiting task that is at least as urgent
+				if waiting.outranks(m, e.desc.Priority+1) { // leave the slot to a waiting task that is at least as urgent
 					return 0
 				}
 				return m.freeSlots()
 			})
 		}
-		if e.to == nil {
+		if e.target == nil {
 			staying = append(staying, e)
 			continue
 		}
 		free--
 		leave(e)
 	}
-	elsewhere := v.barsOf(staying)
+	elsewhere := v.cutoffsFor(staying)
 	for _, e := range staying {
-		if m := v.members[e.worker]; waiting.outranks(m, e.order.Priority) || elsewhere.outranks(m, e.order.Priority) {
+		if m := v.members[e.worker]; waiting.outranks(m, e.desc.Priority) || elsewhere.outranks(m, e.desc.Priority) {
 			leave(e)
 		}
 	}
@@ -158,10 +158,10 @@ func (v *view) misplaced(waiting bars) map[*member][]*entry {
 }
 
 // readQueuedDescriptors rereads the possibly queued tasks to learn which of them have started.
-func (v *view) readQueuedOrders(ctx context.Context) error {
+func (v *view) readQueuedDescriptors(ctx context.Context) error {
 	var list []*entry
-	v.mayBeQueued(func(m *member, id string, _ *entry) {
-		delete(m.orders, id)
+	v.forEachMaybeQueued(func(m *member, id string, _ *entry) {
+		delete(m.descriptors, id)
 		list = append(list, &entry{id: id, worker: m.name})
 	})
 	list, err := v.read(ctx, list)
@@ -173,10 +173,10 @@ func (v *view) readQueuedOrders(ctx context.Context) error {
 
 // remember caches the descriptor of a task assigned to the worker.
 func (m *member) remember(e *entry) {
-	if m.orders == nil {
-		m.orders = make(map[string]*entry)
+	if m.descriptors == nil {
+		m.descriptors = make(map[string]*entry)
 	}
-	m.orders[e.id] = e
+	m.descriptors[e.id] = e
 }
 
 // putUrgentFirst moves the misplaced tasks, and reports whether there were any.
@@ -185,19 +185,19 @@ func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error)
 	if first > last {
 		return false, nil
 	}
-	waiting := d.barsOf(d.backlog.firstOfEachClass())
+	waiting := d.cutoffsFor(d.backlog.firstOfEachClass())
 	for _, priority := range waiting {
 		first, last = min(first, priority), max(last, priority)
 	}
 	if first == last {
 		return false, nil
 	}
-	if err := d.readQueuedOrders(ctx); err != nil {
+	if err := d.readQueuedDescriptors(ctx); err != nil {
 		return false, err
 	}
 	leaving := d.misplaced(waiting)
 	for from, list := range leaving {
-		for batch := range slices.Chunk(list, batchOrders) {
+		for batch := range slices.Chunk(list, assignBatchSize) {
 			if err := d.moveQueued(ctx, from, batch); err != nil {
 				return false, err
 			}
@@ -211,7 +211,7 @@ func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error)
 func (d *dispatcher) moveQueued(ctx context.Context, from *member, list []*entry) error {
 	var all []wire.MultiOp
 	for _, e := range list {
-		all = append(all, d.move(e)...)
+		all = append(all, d.moveOps(e)...)
 	}
 	err := d.commit(ctx, all)
 	changed := errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNoNode)
@@ -220,8 +220,8 @@ func (d *dispatcher) moveQueued(ctx context.Context, from *member, list []*entry
 	}
 	from.tasksSource.stale.Store(true)
 	for _, e := range list {
-		if e.to != nil {
-			e.to.tasksSource.stale.Store(true)
+		if e.target != nil {
+			e.target.tasksSource.stale.Store(true)
 		}
 	}
 	return nil

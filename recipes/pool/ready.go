@@ -141,16 +141,16 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
 	reported := ""
 	for ctx.Err() == nil {
-		names, folder, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
+		names, dir, events, err := w.c.ChildrenW(ctx, w.subpath(given, w.name))
 		if errors.Is(err, ops.ErrNoNode) {
 			stop(errRemoved)
 			return
 		}
 		if err == nil {
-			err = w.verifyAll(ctx, folder.Version)
+			err = w.verifyAll(ctx, dir.Version)
 		}
 		if err == nil {
-			err = w.fetch(ctx, w.jobs.update(names), folder.Version)
+			err = w.fetch(ctx, w.jobs.update(names), dir.Version)
 		}
 		if err != nil {
 			if errors.Is(err, ops.ErrNoAuth) && err.Error() != reported {
@@ -176,12 +176,12 @@ func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error
 	}
 	nodes := w.subpaths(tasks, fresh)
 	var payloads []ops.Found
-	var unread error
+	var readErr error
 	var payloadRead sync.WaitGroup
-	payloadRead.Go(func() { payloads, unread = w.c.ReadAll(ctx, nodes, ops.Want{Data: true}) })
+	payloadRead.Go(func() { payloads, readErr = w.c.ReadAll(ctx, nodes, ops.Want{Data: true}) })
 	list, err := w.read(ctx, newEntries(w.name, fresh))
 	payloadRead.Wait()
-	if err = errors.Join(err, unread); err != nil {
+	if err = errors.Join(err, readErr); err != nil {
 		return err
 	}
 	slices.SortFunc(list, runsBefore) // an idle slot starts the first task before the others are added
@@ -191,24 +191,24 @@ func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error
 			continue
 		}
 		if payload.Err != nil {
-			unread = cmp.Or(unread, w.refuse(ctx, e, payload.Err))
+			readErr = cmp.Or(readErr, w.handleUnreadablePayload(ctx, e, payload.Err))
 			continue
 		}
 		j := &assignment{entry: e, submitted: payload.Stat.Czxid, Job: Job{
-			Task: e.id, Payload: payload.Data, Line: e.order.Line, Try: e.order.Failed + e.order.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.set.Output,
+			Task: e.id, Payload: payload.Data, Line: e.desc.Line, Try: e.desc.Failed + e.desc.Later + 1, Node: w.node(e), Fence: e.stat.Czxid, Output: w.settings.Output,
 		}}
 		j.verifiedAt.Store(version)
 		w.jobs.add(j)
 	}
-	return unread
+	return readErr
 }
 
 // handleUnreadablePayload marks a task as dead if its payload was deleted. Any other read error is returned.
-func (w *worker) refuse(ctx context.Context, e *entry, unread error) error {
-	if !errors.Is(unread, ops.ErrNoNode) {
-		return &ops.Error{Op: "get", Path: w.subpath(tasks, e.id), Err: unread}
+func (w *worker) handleUnreadablePayload(ctx context.Context, e *entry, readErr error) error {
+	if !errors.Is(readErr, ops.ErrNoNode) {
+		return &ops.Error{Op: "get", Path: w.subpath(tasks, e.id), Err: readErr}
 	}
-	e.order.Why = noPayload
+	e.desc.Why = noPayload
 	_, err := w.c.Multi(ctx, append(w.markDeadOps(e, resultHeader{}, nil, nil), txn.Delete(w.node(e))))
 	if err == nil {
 		w.notify("task %s is dead: %s", e.id, noPayload)

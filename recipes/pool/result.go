@@ -32,14 +32,14 @@ type Result struct {
 	Output  []byte        `json:"-" yaml:"-"`                               // the tail of the task's output
 	Payload []byte        `json:"-" yaml:"-"`                               // kept only for a dead task, so that it can be revived
 
-	order order
-	zxid  int64 // the transaction that stored the result
+	desc descriptor
+	zxid int64 // the transaction that stored the result
 }
 
 // resultHeader is the first line of a result's znode, as JSON. The payload, if the task is dead,
 // and the output follow.
 type resultHeader struct {
-	Order   order         `json:"order"` // includes the failure count and reason
+	Order   descriptor    `json:"order"` // includes the failure count and reason
 	Code    int           `json:"code,omitempty"`
 	Worker  string        `json:"worker,omitempty"`
 	Took    time.Duration `json:"took,omitempty"`
@@ -47,7 +47,7 @@ type resultHeader struct {
 	Payload int           `json:"payload,omitempty"` // payload length in bytes
 }
 
-func (e resultHeader) write(payload, output []byte) []byte {
+func (e resultHeader) encode(payload, output []byte) []byte {
 	e.Payload = len(payload)
 	return bytes.Join([][]byte{marshalJSON(e), []byte("\n"), payload, output}, nil)
 }
@@ -61,7 +61,7 @@ func readResult(path string, f ops.Found) (Result, error) {
 	}
 	r := Result{
 		Task: ops.Base(path), State: ops.Base(ops.Parent(path)), Code: e.Code, Tries: e.Order.Failed, Worker: recipelayout.WorkerName(e.Worker),
-		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], order: e.Order,
+		Ended: f.Stat.Created(), Took: e.Took, Cut: e.Cut, Output: body[e.Payload:], Payload: body[:e.Payload], desc: e.Order,
 		zxid: f.Stat.Czxid,
 	}
 	if r.State == done {
@@ -101,27 +101,27 @@ func (p pool) existingResults(ctx context.Context, nodes []string) ([]Result, er
 }
 
 // resultPaths returns the znodes in done, dead or both.
-func (p pool) resultPaths(ctx context.Context, folders ...string) ([]string, error) {
+func (p pool) resultPaths(ctx context.Context, dirs ...string) ([]string, error) {
 	var nodes []string
-	for _, folder := range folders {
-		names, err := p.children(ctx, folder)
+	for _, dir := range dirs {
+		names, err := p.children(ctx, dir)
 		if err != nil {
 			return nil, err
 		}
-		nodes = append(nodes, p.subpaths(folder, names)...)
+		nodes = append(nodes, p.subpaths(dir, names)...)
 	}
 	return nodes, nil
 }
 
 // endedResults returns the results in done, dead or both, in the order in which the tasks were submitted.
-func (p pool) endedResults(ctx context.Context, folders ...string) ([]Result, error) {
-	nodes, err := p.resultPaths(ctx, folders...)
+func (p pool) endedResults(ctx context.Context, dirs ...string) ([]Result, error) {
+	nodes, err := p.resultPaths(ctx, dirs...)
 	if err != nil {
 		return nil, err
 	}
 	list, err := p.existingResults(ctx, nodes)
 	slices.SortFunc(list, func(a, b Result) int {
-		return cmp.Or(cmp.Compare(a.order.Since, b.order.Since), strings.Compare(a.Task, b.Task))
+		return cmp.Or(cmp.Compare(a.desc.Since, b.desc.Since), strings.Compare(a.Task, b.Task))
 	})
 	return list, err
 }
@@ -130,7 +130,7 @@ func (p pool) endedResults(ctx context.Context, folders ...string) ([]Result, er
 // task ID alone. After a connection loss, it retries for up to the session timeout.
 func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error {
 	p := newPool(c, path)
-	for batch := range slices.Chunk(list, 2*batchOrders) {
+	for batch := range slices.Chunk(list, 2*assignBatchSize) {
 		began := time.Now()
 		repeatable := func(err error) bool {
 			return errors.Is(err, ops.ErrNoNode) || (ops.Unanswered(err) && time.Since(began) < c.SessionTimeout())

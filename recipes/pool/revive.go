@@ -62,24 +62,24 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 	list := make([]Task, len(results))
 	for i, r := range results {
 		stillDead[r.Task] = &results[i]
-		list[i] = Task{ID: r.Task, After: r.order.After}
+		list[i] = Task{ID: r.Task, After: r.desc.After}
 	}
-	list, err := inOrder(list)
+	list, err := sortByDependencies(list)
 	if err != nil {
 		return nil, err
 	}
 	var chosen []Result
 	for _, t := range list {
 		r := stillDead[t.ID]
-		diedOfNeed := slices.ContainsFunc(t.After, func(need string) bool { return r.Why == needsDead(need) })
-		needsRevived := slices.ContainsFunc(t.After, func(need string) bool { return revived[need] })
-		blocker := slices.IndexFunc(t.After, func(need string) bool { return stillDead[need] != nil })
+		diedOfDependency := slices.ContainsFunc(t.After, func(dep string) bool { return r.Why == deadDependencyReason(dep) })
+		dependencyRevived := slices.ContainsFunc(t.After, func(dep string) bool { return revived[dep] })
+		blocker := slices.IndexFunc(t.After, func(dep string) bool { return stillDead[dep] != nil })
 		switch {
 		case revived[t.ID], r.Why == noPayload:
 		case named[t.ID] && blocker >= 0:
-			need := t.After[blocker]
-			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, need, need)
-		case named[t.ID], diedOfNeed && needsRevived && blocker < 0:
+			dep := t.After[blocker]
+			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, dep, dep)
+		case named[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true
 			delete(stillDead, t.ID)
@@ -94,11 +94,11 @@ const noPayload = "its payload was deleted"
 
 // deadDependencyReason returns the failure reason of a task with a dead dependency. Revive matches this text
 // in stored results, so it must not change.
-func needsDead(need string) string { return "it needs " + need + ", which is dead" }
+func deadDependencyReason(dep string) string { return "it needs " + dep + ", which is dead" }
 
 func (p pool) revive(ctx context.Context, r Result) error {
-	old := r.order
-	fresh := order{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
+	old := r.desc
+	fresh := descriptor{Priority: old.Priority, Tags: old.Tags, After: old.After, Tries: old.Tries, Line: old.Line}
 	_, err := p.c.Multi(ctx, []wire.MultiOp{
 		txn.Delete(p.subpath(dead, r.Task)),
 		txn.Create(p.subpath(tasks, r.Task), r.Payload),

@@ -18,7 +18,7 @@ import (
 )
 
 // finishedAttempt is an attempt whose result has not been stored yet.
-type finishedTry struct {
+type finishedAttempt struct {
 	node string // path of the task's descriptor, which ops deletes
 	job  *assignment
 	ops  []wire.MultiOp
@@ -26,7 +26,7 @@ type finishedTry struct {
 
 // runSlot runs one task after the other until the worker takes no more.
 func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
-	var last *finishedTry
+	var last *finishedAttempt
 	for {
 		next := w.jobs.next(last == nil)
 		if last == nil && next == nil {
@@ -38,7 +38,7 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 			return
 		}
 		if last = nil; started {
-			last = w.doLeased(ctx, stop, next)
+			last = w.runLeased(ctx, stop, next)
 		}
 	}
 }
@@ -48,14 +48,14 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 //
 // The transaction cannot be applied twice, because it deletes the last task's descriptor and requires version
 // 0 of the next one's.
-func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment) (started bool, err error) {
+func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assignment) (started bool, err error) {
 	for last != nil || next != nil {
 		all := []wire.MultiOp{txn.Exists(w.subpath(workers, w.name))}
 		if last != nil {
 			all = append(append(all, w.stillOwnedOp(last.job)), last.ops...)
 		}
 		if next != nil {
-			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.order), 0))
+			all = append(all, w.stillOwnedOp(next), ops.SetOp(next.Node, marshalJSON(next.entry.desc), 0))
 		}
 		// The worker needs the outcome even if it is being stopped.
 		results, err := w.c.Multi(context.WithoutCancel(ctx), all)
@@ -75,7 +75,7 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 			// The transaction may have been applied anyway, and a task with the same ID assigned to this
 			// worker since.
 			for verified := false; !verified; verified = err == nil {
-				if last, next, err = w.verifyTries(ctx, last, next); err != nil && !ops.Transient(err) {
+				if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
 					return false, err
 				}
 			}
@@ -86,7 +86,7 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 		case last != nil && at == last.node:
 			last = nil // the task was cancelled, so its result does not count
 		case at == w.subpath(given, w.name) && errors.Is(err, ops.ErrBadVersion):
-			if last, next, err = w.verifyTries(ctx, last, next); err != nil && !ops.Transient(err) {
+			if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
 				return false, err
 			}
 		case at == w.subpath(workers, w.name), at == w.subpath(given, w.name):
@@ -102,7 +102,7 @@ func (w *worker) record(ctx context.Context, last *finishedTry, next *assignment
 }
 
 // applied syncs, and reports whether a transaction of record whose reply was lost has been applied.
-func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignment) (bool, error) {
+func (w *worker) applied(ctx context.Context, last *finishedAttempt, next *assignment) (bool, error) {
 	for {
 		err := w.c.Sync(ctx, w.path)
 		if err == nil && next != nil {
@@ -113,9 +113,9 @@ func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignmen
 				return recipelayout.TaskStarted(stat.Version), nil
 			}
 		} else if err == nil {
-			var there bool
-			if _, there, err = w.c.Exists(ctx, last.node); err == nil {
-				return !there, nil
+			var present bool
+			if _, present, err = w.c.Exists(ctx, last.node); err == nil {
+				return !present, nil
 			}
 		}
 		if !ops.Transient(err) {
@@ -126,7 +126,7 @@ func (w *worker) applied(ctx context.Context, last *finishedTry, next *assignmen
 
 // runLeased calls runTask under a per-task lease, so that an idle worker sends no heartbeats. Losing the
 // lease stops the worker.
-func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedTry {
+func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j *assignment) *finishedAttempt {
 	held := lease.Keep(w.c.Conn, w.subpath(workers, w.name), w.Grace)
 	j.Lease = held
 	over := make(chan struct{})
@@ -140,7 +140,7 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 			stop(sessionLost(err))
 		}
 	})
-	var last *finishedTry
+	var last *finishedAttempt
 	if held.Ready(ctx) == nil {
 		last = w.runTask(ctx, j)
 	}
@@ -152,7 +152,7 @@ func (w *worker) doLeased(ctx context.Context, stop context.CancelCauseFunc, j *
 
 // runTask runs a task and returns the result to pass to record, or nil if the task was canceled or
 // reassigned.
-func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
+func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.jobs.start(j, cancel)
@@ -162,9 +162,9 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
-	last := &finishedTry{node: j.Node, job: j, ops: []wire.MultiOp{txn.Delete(j.Node)}}
-	end := resultHeader{Order: j.entry.order, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
-	if extra := len(e.Output) - w.set.Output; extra > 0 {
+	last := &finishedAttempt{node: j.Node, job: j, ops: []wire.MultiOp{txn.Delete(j.Node)}}
+	end := resultHeader{Order: j.entry.desc, Code: e.Code, Worker: w.name, Took: time.Since(began), Cut: e.Cut}
+	if extra := len(e.Output) - w.settings.Output; extra > 0 {
 		e.Output, end.Cut = e.Output[extra:], end.Cut+int64(extra)
 	}
 	o := &end.Order
@@ -179,7 +179,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 	w.health.Record(j.Task, verdict)
 	switch verdict {
 	case job.Done:
-		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.write(nil, e.Output)))
+		last.ops = append(last.ops, txn.Delete(w.subpath(tasks, j.Task)), txn.Create(w.subpath(done, j.Task), end.encode(nil, e.Output)))
 		return last
 	case job.Later:
 		o.Later++
@@ -187,7 +187,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedTry {
 		o.recordFailure(w.name, cmp.Or(e.Why, fmt.Sprintf("exit code %d", e.Code)))
 	}
 	if verdict == job.Bad || o.Failed >= o.Tries {
-		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, order: *o}, end, j.Payload, e.Output)...)
+		last.ops = append(last.ops, w.markDeadOps(&entry{id: j.Task, worker: w.name, desc: *o}, end, j.Payload, e.Output)...)
 		w.notify("task %s is dead after %d tries: %s", j.Task, o.Failed, o.Why)
 	} else {
 		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))
@@ -213,13 +213,13 @@ func (w *worker) callDo(ctx context.Context, j Job) Ending {
 // markDeadOps returns the operations that mark a task as dead, except for the deletion of its descriptor. The
 // stored result contains everything that Revive needs.
 func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []wire.MultiOp {
-	end.Order, end.Worker = e.order, e.worker
-	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.write(payload, output))}
-	if e.order.Why == noPayload {
+	end.Order, end.Worker = e.desc, e.worker
+	all := []wire.MultiOp{txn.Delete(p.subpath(tasks, e.id)), txn.Create(p.subpath(dead, e.id), end.encode(payload, output))}
+	if e.desc.Why == noPayload {
 		all = append(txn.Absent(p.subpath(tasks, e.id)), all[1:]...)
 	}
-	if e.deadNeed != "" {
-		all = append(all, txn.Exists(p.subpath(dead, e.deadNeed))) // it may have been revived meanwhile
+	if e.deadDependency != "" {
+		all = append(all, txn.Exists(p.subpath(dead, e.deadDependency))) // it may have been revived meanwhile
 	}
 	return all
 }

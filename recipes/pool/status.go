@@ -47,12 +47,12 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 		return Status{}, err
 	}
 	var s Status
-	for folder, n := range map[string]*int{waiting: &s.Waiting, done: &s.Done, dead: &s.Dead} {
-		stat, err := c.Stat(ctx, p.subpath(folder))
+	for dir, n := range map[string]*int{waiting: &s.Waiting, done: &s.Done, dead: &s.Dead} {
+		stat, err := c.Stat(ctx, p.subpath(dir))
 		if err != nil {
 			return Status{}, err
 		}
-		if *n = int(stat.NumChildren); folder != waiting {
+		if *n = int(stat.NumChildren); dir != waiting {
 			s.Ends += int64(stat.Cversion)
 		}
 	}
@@ -149,26 +149,26 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 		} else if e.started() {
 			l.State = "running"
 		}
-		lines = append(lines, l.withOrder(&e.order))
+		lines = append(lines, l.withDescriptor(&e.desc))
 	}
-	for _, folder := range []string{done, dead} {
-		if !slices.Contains(states, folder) {
+	for _, dir := range []string{done, dead} {
+		if !slices.Contains(states, dir) {
 			continue
 		}
-		ended, err := p.endedResults(ctx, folder)
+		ended, err := p.endedResults(ctx, dir)
 		if err != nil {
 			return nil, err
 		}
 		for _, r := range ended {
-			l := Line{Task: r.Task, State: folder, Worker: r.Worker, Changed: r.Ended}
-			lines = append(lines, l.withOrder(&r.order))
+			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended}
+			lines = append(lines, l.withDescriptor(&r.desc))
 		}
 	}
 	return slices.DeleteFunc(lines, func(l Line) bool { return !slices.Contains(states, l.State) }), nil
 }
 
 // withDescriptor returns l with the fields from a task's descriptor filled in.
-func (l Line) withOrder(o *order) Line {
+func (l Line) withDescriptor(o *descriptor) Line {
 	l.Priority = o.Priority
 	l.Tags = o.Tags
 	l.After = o.After

@@ -26,7 +26,7 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 			return nil, err
 		}
 	}
-	if list, err = inOrder(list); err != nil {
+	if list, err = sortByDependencies(list); err != nil {
 		return nil, err
 	}
 	p, _, err := openPool(ctx, c, path, true)

@@ -45,14 +45,14 @@ func (s *source) mustRead() bool { return s.stale.Load() && !time.Now().Before(s
 
 // member is the dispatcher's record of a worker.
 type member struct {
-	name    string
-	gone    bool // its session has ended
-	profile profile
-	has     map[string]bool   // the IDs of its tasks
-	orders  map[string]*entry // cached descriptors of the tasks that the dispatcher has assigned or read
+	name        string
+	gone        bool // its session has ended
+	profile     profile
+	assigned    map[string]bool   // the IDs of its tasks
+	descriptors map[string]*entry // cached descriptors of the tasks that the dispatcher has assigned or read
 
-	rests      int // number of tasks assigned since the worker started failing
-	restsUntil time.Time
+	backoffCount int // number of tasks assigned since the worker started failing
+	backoffUntil time.Time
 
 	profileSource, tasksSource source
 }
@@ -72,7 +72,7 @@ func (v *view) start(ctx context.Context) error {
 	for _, name := range names {
 		v.addMember(name)
 	}
-	v.readAgain()
+	v.invalidate()
 	return err
 }
 
@@ -83,8 +83,8 @@ func (v *view) addMember(name string) {
 	v.members[name] = m
 }
 
-// readAgain marks all sources as stale.
-func (v *view) readAgain() {
+// invalidate marks all sources as stale.
+func (v *view) invalidate() {
 	v.workerList.stale.Store(true)
 	v.queue.stale.Store(true)
 	v.queue.due = time.Time{}
@@ -114,8 +114,8 @@ func (v *view) refresh(ctx context.Context) error {
 			if m.tasksSource.mustRead() {
 				reads = append(reads, func(ctx context.Context) error {
 					names, err := v.list(ctx, &m.tasksSource, given, m.name)
-					m.has = set(names)
-					maps.DeleteFunc(m.orders, func(id string, _ *entry) bool { return !m.has[id] })
+					m.assigned = set(names)
+					maps.DeleteFunc(m.descriptors, func(id string, _ *entry) bool { return !m.assigned[id] })
 					return err
 				})
 			}
@@ -184,7 +184,7 @@ func (v *view) findMissedEvents(ctx context.Context) {
 	}
 	for path, s := range lists {
 		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid {
-			v.readAgain()
+			v.invalidate()
 			return
 		}
 	}
@@ -270,7 +270,7 @@ func (v *view) readQueue(ctx context.Context) error {
 		return err
 	}
 	err = v.updateBacklog(ctx, names)
-	v.backlog.refile()
+	v.backlog.reindex()
 	if err != nil {
 		v.queue.stale.Store(true)
 	} else if len(names) > longList {
@@ -299,8 +299,8 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 		return err
 	}
 	for _, e := range list {
-		if n := e.order.Failed + e.order.Later; n > 0 {
-			e.ready = time.Now().Add(retryPauses.After(n))
+		if n := e.desc.Failed + e.desc.Later; n > 0 {
+			e.readyAt = time.Now().Add(retryBackoff.After(n))
 		}
 		v.backlog.byID[e.id] = e
 	}
@@ -308,7 +308,7 @@ func (v *view) updateBacklog(ctx context.Context, names []string) error {
 }
 
 // retryBackoff is the delay before retrying a failed or postponed task.
-var retryPauses = job.Pauses{First: 200 * time.Millisecond, Longest: time.Minute}
+var retryBackoff = job.Backoff{First: 200 * time.Millisecond, Longest: time.Minute}
 
 // longestSleep is the time after which an idle dispatcher looks for changes that no event has reported.
 const longestSleep = time.Minute
@@ -320,10 +320,10 @@ func (v *view) nextWakeup() time.Duration {
 		wait = min(wait, time.Until(v.queue.due))
 	}
 	if paused := &v.backlog.paused; paused.Len() > 0 {
-		wait = min(wait, time.Until(paused.first().ready))
+		wait = min(wait, time.Until(paused.first().readyAt))
 	}
 	for _, m := range v.members {
-		if left := time.Until(m.restsUntil); left > 0 {
+		if left := time.Until(m.backoffUntil); left > 0 {
 			wait = min(wait, left)
 		}
 	}

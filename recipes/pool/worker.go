@@ -93,11 +93,11 @@ type worker struct {
 	pool
 	WorkerOptions
 
-	set   Settings
-	name  string // the worker's znode name under workers/ and given/
-	me    profile
-	jobs  jobs
-	slots job.Slots
+	settings Settings
+	name     string // the worker's znode name under workers/ and given/
+	me       profile
+	jobs     jobs
+	slots    job.Slots
 
 	health *job.Health
 	retire context.CancelCauseFunc // drains the worker; Work then returns the cause, which may be nil
@@ -136,7 +136,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 		w.jobs.close()
 	})
 	helpers.Go(func() { w.drain(work, active.Done()) })
-	helpers.Go(func() { w.health.Follow(work, w.fates, w.publishHealth) })
+	helpers.Go(func() { w.health.Follow(work, w.finalStates, w.publishHealth) })
 	if opts.UntilEmpty {
 		helpers.Go(func() { retire(w.awaitEmpty(work)) })
 	}
@@ -178,9 +178,9 @@ func (w *worker) notify(format string, args ...any) {
 // join creates the znode of the worker and the parent of its tasks. Their name is unique, so that
 // a restarted worker is not taken for the dead one.
 func (w *worker) join(ctx context.Context) (err error) {
-	_, w.set, err = openPool(ctx, w.c.Conn, w.path, false)
+	_, w.settings, err = openPool(ctx, w.c.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
-		if _, w.set, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
+		if _, w.settings, err = openPool(ctx, w.c.Conn, w.path, true); err == nil && w.UntilEmpty { // warn, because the path may be a typo
 			w.notify("there was no pool %s yet, so it has no tasks", w.path)
 		}
 	}
@@ -251,17 +251,17 @@ func (w *worker) leave(ctx context.Context) {
 
 // giveBack returns the tasks selected by filter to the waiting list, in one transaction with the operations in more. It
 // retries until it succeeds, the dispatcher has reassigned the tasks, or ctx is done.
-func (w *worker) giveBack(ctx context.Context, which func(*entry) bool, more ...wire.MultiOp) {
+func (w *worker) giveBack(ctx context.Context, filter func(*entry) bool, more ...wire.MultiOp) {
 	var pause await.Backoff
 	for ctx.Err() == nil && w.c.Err() == nil {
 		list, err := w.tasksOf(ctx, w.name)
 		if err == nil {
 			var all []wire.MultiOp
 			for _, e := range list {
-				if which(e) {
+				if filter(e) {
 					from := txn.Delete(w.node(e))
 					from.Version = e.stat.Version
-					all = append(all, from, txn.Create(w.subpath(waiting, e.id), marshalJSON(e.order)))
+					all = append(all, from, txn.Create(w.subpath(waiting, e.id), marshalJSON(e.desc)))
 				}
 			}
 			if all = append(all, more...); len(all) == 0 {

@@ -45,7 +45,7 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 // cleared rather than completed by another worker. This is best effort: it does nothing if the znode is
 // missing or not writable.
 func (q *Queue) announceClear(ctx context.Context) error {
-	write := []ops.Op{ops.SetOp(q.sidePath(recipelayout.QueueWorkers), nil, ops.Any)}
+	write := []ops.Op{ops.SetOp(q.metaPath(recipelayout.QueueWorkers), nil, ops.Any)}
 	err := q.write(ctx, write, func() (bool, error) { return false, nil }) // safe to retry
 	if errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrNoAuth) {
 		return nil
@@ -55,7 +55,7 @@ func (q *Queue) announceClear(ctx context.Context) error {
 
 // lastClear returns the zxid of the last announceClear, or 0.
 func (q *Queue) lastClear(ctx context.Context) (int64, error) {
-	stat, _, err := q.c.Exists(ctx, q.sidePath(recipelayout.QueueWorkers))
+	stat, _, err := q.c.Exists(ctx, q.metaPath(recipelayout.QueueWorkers))
 	if stat.Version == 0 {
 		return 0, err
 	}
@@ -67,7 +67,7 @@ func (q *Queue) lastClear(ctx context.Context) (int64, error) {
 func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
 	path, claim := q.entryPath(name), q.claimPath(name)
 	if delay != "" {
-		all := []ops.Op{txn.Delete(q.sidePath(recipelayout.QueueDelayed, delay)), txn.Delete(claim), txn.Delete(path)}
+		all := []ops.Op{txn.Delete(q.metaPath(recipelayout.QueueDelayed, delay)), txn.Delete(claim), txn.Delete(path)}
 		if err := q.write(ctx, all, q.isDeleted(ctx, path)); !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}

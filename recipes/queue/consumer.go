@@ -23,41 +23,43 @@ import (
 // after the first collision, 16 after the next, and so on, so consumers spread out without coordinating. The
 // number of buckets is halved after each second without a collision.
 type Consumer struct {
-	q    *Queue
-	list []entry       // the entries that were free when the list was read, in order
-	from int           // entries before this index are taken or belong to other buckets
-	read time.Time     // when the list was read; zero if it must be read again
-	used bool          // the consumer has tried an entry of the list
-	left int           // total number of entries when the list was read
-	next time.Duration // time from readAt until the first delay ends; 0 if there is none
+	q            *Queue
+	list         []entry       // the entries that were free when the list was read, in order
+	cursor       int           // entries before this index are taken or belong to other buckets
+	readAt       time.Time     // when the list was read; zero if it must be read again
+	used         bool          // the consumer has tried an entry of the list
+	totalEntries int           // total number of entries when the list was read
+	nextDue      time.Duration // time from readAt until the first delay ends; 0 if there is none
 
-	shares     uint32    // number of buckets that the entries are partitioned into
-	share      uint32    // selects this consumer's bucket, modulo buckets
-	collided   time.Time // time of the last collision, or of the last halving of buckets
+	buckets    uint32    // number of buckets that the entries are partitioned into
+	bucket     uint32    // selects this consumer's bucket, modulo buckets
+	collidedAt time.Time // time of the last collision, or of the last halving of buckets
 	collisions int       // number of consecutive collisions
 
 	// leftToOthers, if set, selects entries that this consumer should skip for now.
 	leftToOthers func(context.Context, []entry) (map[string]bool, error)
 	recheck      time.Duration // delay before rereading the list; 0 if no entries were skipped
 
-	prepared bool // the ACL for the first claim has been prefetched
-	known    bool // the queue is known to have the expected layout
-	line     waitingLine
+	prepared      bool // the ACL for the first claim has been prefetched
+	layoutChecked bool // the queue is known to have the expected layout
+	idle          idleWaiter
 }
 
 const (
-	maxShares     = 256
-	shareBackoff  = time.Second      // collision-free time after which the number of buckets is halved
-	listMaxAge    = time.Second      // age at which the cached list is reread
-	maxAgePerItem = time.Millisecond // added to listMaxAge for each entry, because long lists are slow
-	maxCollisions = 4                // consecutive collisions after which the list is reread
+	maxBuckets          = 256
+	bucketDecayInterval = time.Second      // collision-free time after which the number of buckets is halved
+	listMaxAge          = time.Second      // age at which the cached list is reread
+	maxAgePerItem       = time.Millisecond // added to listMaxAge for each entry, because long lists are slow
+	maxCollisions       = 4                // consecutive collisions after which the list is reread
 )
 
 // NewConsumer returns a consumer of the queue. It sends no request.
-func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, shares: 1, line: waitingLine{q: q}} }
+func (q *Queue) NewConsumer() *Consumer { return &Consumer{q: q, buckets: 1, idle: idleWaiter{q: q}} }
 
 // TryNext claims the next item. It fails with ErrEmpty if there is none.
-func (k *Consumer) TryNext(ctx context.Context) (*Item, error) { return onlyItem(k.try(ctx, true, 1)) }
+func (k *Consumer) TryNext(ctx context.Context) (*Item, error) {
+	return onlyItem(k.tryClaim(ctx, true, 1))
+}
 
 func onlyItem(items []*Item, err error) (*Item, error) {
 	if len(items) == 0 {
@@ -69,7 +71,7 @@ func onlyItem(items []*Item, err error) (*Item, error) {
 // tryClaim claims up to limit items without waiting. It may return items together with the error from another
 // claim. If sync is set, it syncs before returning ErrEmpty, so that it cannot miss an earlier push by
 // another client.
-func (k *Consumer) try(ctx context.Context, sync bool, most int) ([]*Item, error) {
+func (k *Consumer) tryClaim(ctx context.Context, sync bool, limit int) ([]*Item, error) {
 	for {
 		e, ok := k.pick()
 		for tries := 0; !ok; tries++ {
@@ -86,15 +88,15 @@ func (k *Consumer) try(ctx context.Context, sync bool, most int) ([]*Item, error
 			}
 			e, ok = k.pick()
 		}
-		if items, err := k.claimEach(ctx, append([]string{e.name}, k.pickNames(most-1)...)); len(items) > 0 || err != nil {
+		if items, err := k.claimEach(ctx, append([]string{e.name}, k.pickNames(limit-1)...)); len(items) > 0 || err != nil {
 			return items, err
 		}
 	}
 }
 
 // pickNames removes up to limit entries from the cached list and returns their names.
-func (k *Consumer) pickNames(most int) (names []string) {
-	for len(names) < most {
+func (k *Consumer) pickNames(limit int) (names []string) {
+	for len(names) < limit {
 		e, ok := k.pick()
 		if !ok {
 			break
@@ -137,7 +139,7 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 		k.collisions = 0
 	}
 	if divided.Load() { // an entry may have been split into new entries
-		k.read = time.Time{}
+		k.readAt = time.Time{}
 	}
 	return items, err
 }
@@ -163,11 +165,11 @@ func (k *Consumer) refreshOwn(ctx context.Context) error {
 // waitForItems returns when there may be an item to take.
 func (k *Consumer) waitForItems(ctx context.Context) error {
 	if k.recheck == 0 {
-		return k.line.wait(ctx, k.left > 0, k.next)
+		return k.idle.wait(ctx, k.totalEntries > 0, k.nextDue)
 	}
 	// Only the first idle consumer watches the queue. This consumer is skipping entries, so it must not block
 	// the idle consumers behind it.
-	if err := k.line.leave(ctx); err != nil {
+	if err := k.idle.leave(ctx); err != nil {
 		return err
 	}
 	await.Pause(ctx, k.recheck)
@@ -177,38 +179,38 @@ func (k *Consumer) waitForItems(ctx context.Context) error {
 // checkLayout fails if a queue that looks empty has another layout, and with ErrNone if there is no
 // queue yet.
 func (k *Consumer) checkLayout(ctx context.Context) error {
-	if k.known {
+	if k.layoutChecked {
 		return nil
 	}
-	err := k.q.checkLayout(ctx, k.left)
-	k.known = err == nil
-	return orNone(err)
+	err := k.q.checkLayout(ctx, k.totalEntries)
+	k.layoutChecked = err == nil
+	return noNodeAsErrNone(err)
 }
 
 // pick removes and returns the next entry in the cached list. It reports false if the list is exhausted or
 // stale.
 func (k *Consumer) pick() (entry, bool) {
-	if k.collisions >= maxCollisions || time.Since(k.read) > listMaxAge+time.Duration(len(k.list))*maxAgePerItem {
+	if k.collisions >= maxCollisions || time.Since(k.readAt) > listMaxAge+time.Duration(len(k.list))*maxAgePerItem {
 		return entry{}, false
 	}
-	if k.shares > 1 && time.Since(k.collided) > shareBackoff {
-		k.shares = k.shares / 2
-		k.collided = time.Now()
-		k.from = 0
+	if k.buckets > 1 && time.Since(k.collidedAt) > bucketDecayInterval {
+		k.buckets = k.buckets / 2
+		k.collidedAt = time.Now()
+		k.cursor = 0
 	}
-	if e, ok := k.pickShare(); ok || k.used || len(k.list) == 0 {
+	if e, ok := k.pickFromBucket(); ok || k.used || len(k.list) == 0 {
 		return e, ok
 	}
 	// There are entries, but none in this consumer's bucket, so switch buckets.
-	k.share, k.from = k.list[rand.IntN(min(len(k.list), int(2*k.shares)))].hash, 0
-	return k.pickShare()
+	k.bucket, k.cursor = k.list[rand.IntN(min(len(k.list), int(2*k.buckets)))].hash, 0
+	return k.pickFromBucket()
 }
 
 // pickFromBucket removes and returns the first entry in this consumer's bucket.
-func (k *Consumer) pickShare() (entry, bool) {
-	for ; k.from < len(k.list); k.from++ {
-		e := &k.list[k.from]
-		if e.name != "" && e.hash%k.shares == k.share%k.shares {
+func (k *Consumer) pickFromBucket() (entry, bool) {
+	for ; k.cursor < len(k.list); k.cursor++ {
+		e := &k.list[k.cursor]
+		if e.name != "" && e.hash%k.buckets == k.bucket%k.buckets {
 			found := *e
 			e.name, k.used = "", true
 			return found, true
@@ -220,9 +222,9 @@ func (k *Consumer) pickShare() (entry, bool) {
 // recordCollision notes a lost race for an entry. It increases the number of buckets and picks a new one.
 func (k *Consumer) recordCollision() {
 	k.collisions++
-	k.collided = time.Now()
-	k.shares = min(4*k.shares, maxShares)
-	k.share, k.from = rand.Uint32(), 0
+	k.collidedAt = time.Now()
+	k.buckets = min(4*k.buckets, maxBuckets)
+	k.bucket, k.cursor = rand.Uint32(), 0
 }
 
 // open decodes an item that was just claimed, and reports whether the caller can work on it. A znode
@@ -234,7 +236,7 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 		i.Data = items[0]
 		return true, nil
 	}
-	ctx, cancel := i.q.outlast(ctx)
+	ctx, cancel := i.q.cleanupContext(ctx)
 	defer cancel()
 	if err != nil {
 		err = i.Bury(ctx, err.Error())
@@ -259,14 +261,14 @@ func (k *Consumer) Next(ctx context.Context, drain bool) (*Item, error) {
 
 // nextItems is like Next, but claims up to capacity() items. Like tryClaim, it may return both items and an
 // error.
-func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) ([]*Item, error) {
+func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() int) ([]*Item, error) {
 	for {
-		items, err := k.try(ctx, drain, room()) // without drain, a watch reports later pushes
+		items, err := k.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
 		switch {
-		case err == nil, !errors.Is(err, ErrEmpty), drain && k.left == 0:
+		case err == nil, !errors.Is(err, ErrEmpty), drain && k.totalEntries == 0:
 			// The next waiting consumer must now watch the queue.
-			if bad := k.line.leave(ctx); bad != nil && err == nil {
-				last, cancel := k.q.outlast(ctx)
+			if bad := k.idle.leave(ctx); bad != nil && err == nil {
+				last, cancel := k.q.cleanupContext(ctx)
 				// If this fails, the end of the session deletes the claims.
 				_ = forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Release(last) })
 				cancel()
@@ -292,5 +294,5 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, room func() int) (
 func (k *Consumer) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), k.q.c.SessionTimeout())
 	defer cancel()
-	_ = k.line.leave(ctx) // if this fails, the end of the session removes it
+	_ = k.idle.leave(ctx) // if this fails, the end of the session removes it
 }

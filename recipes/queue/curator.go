@@ -28,7 +28,7 @@ func (l Layout) unpack(b []byte) ([][]byte, error) {
 		return [][]byte{b}, nil
 	}
 	if len(b) < 5 || binary.BigEndian.Uint32(b) != curatorVersion {
-		return nil, refuse(ErrBad, "it does not begin as Curator's items do")
+		return nil, newError(ErrBad, "it does not begin as Curator's items do")
 	}
 	var items [][]byte
 	for rest := b[4:]; ; {
@@ -36,11 +36,11 @@ func (l Layout) unpack(b []byte) ([][]byte, error) {
 		case len(rest) > 0 && rest[0] == endTag:
 			return items, nil
 		case len(rest) < 5 || rest[0] != itemTag:
-			return nil, refuse(ErrBad, "it does not continue as Curator's items do, after %d bytes", len(b)-len(rest))
+			return nil, newError(ErrBad, "it does not continue as Curator's items do, after %d bytes", len(b)-len(rest))
 		}
 		n := binary.BigEndian.Uint32(rest[1:])
 		if uint64(n) > uint64(len(rest)-5) {
-			return nil, refuse(ErrBad, "%s", fmt.Sprintf("an item of %d bytes is cut off", n))
+			return nil, newError(ErrBad, "%s", fmt.Sprintf("an item of %d bytes is cut off", n))
 		}
 		items, rest = append(items, rest[5:5+n:5+n]), rest[5+n:]
 	}

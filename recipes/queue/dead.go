@@ -39,7 +39,7 @@ func decode(name string, data []byte) Letter {
 	l := Letter{}
 	err := json.Unmarshal(head, &l)
 	if !ok || err != nil || l.Entry == "" {
-		return Letter{Name: name, raw: data, err: refuse(ErrBad, "the dead letter %s cannot be read: it was not written by zooctl, or was changed", name)}
+		return Letter{Name: name, raw: data, err: newError(ErrBad, "the dead letter %s cannot be read: it was not written by zooctl, or was changed", name)}
 	}
 	l.Name, l.raw = name, raw
 	return l
@@ -62,7 +62,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	all := len(names) == 0
 	if all {
 		var err error
-		if names, err = q.list(ctx, q.sidePath(recipelayout.QueueDead)); err != nil {
+		if names, err = q.list(ctx, q.metaPath(recipelayout.QueueDead)); err != nil {
 			return nil, err
 		}
 		if err := q.checkLayout(ctx, len(names)); err != nil {
@@ -74,7 +74,7 @@ func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	err := forEachConcurrently(names, func(i int, name *string) error {
 		var data []byte
 		err := q.retryRead(ctx, func() (err error) {
-			data, _, err = q.c.Get(ctx, q.sidePath(recipelayout.QueueDead, *name))
+			data, _, err = q.c.Get(ctx, q.metaPath(recipelayout.QueueDead, *name))
 			return err
 		})
 		if err == nil {
@@ -93,7 +93,7 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 	if l.err != nil {
 		return &ops.Error{Op: "queue", Path: q.path, Err: l.err}
 	}
-	path := q.sidePath(recipelayout.QueueDead, l.Name)
+	path := q.metaPath(recipelayout.QueueDead, l.Name)
 	move := []wire.MultiOp{txn.Delete(path), txn.Sequential(q.entryPath(q.layout.sibling(l.Entry)), l.raw)}
 	return q.add(ctx, move, l.Line, func(all []wire.MultiOp) ([]wire.MultiResult, error) {
 		return q.writeWithResults(ctx, all, q.isDeleted(ctx, path))
@@ -102,7 +102,7 @@ func (q *Queue) Revive(ctx context.Context, l Letter) error {
 
 // Forget deletes a dead letter.
 func (q *Queue) Forget(ctx context.Context, l Letter) error {
-	path := q.sidePath(recipelayout.QueueDead, l.Name)
+	path := q.metaPath(recipelayout.QueueDead, l.Name)
 	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
 }
 

@@ -23,7 +23,7 @@ const (
 // queue. It stops after limit items in total or when the queue is empty; a limit of 0 means no limit. An item
 // is deleted after f returns nil for it. If f fails, that item and all later ones stay in the queue, and
 // Deliver returns the error. Claims and deletions are batched into transactions.
-func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*Item) error) error {
+func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {
 	batch, delivered := []*Item{item}, 0
 	for {
 		began, bytes := time.Now(), 0
@@ -38,22 +38,22 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, most int, f func(*It
 		}
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		// Delete the delivered items even if ctx is done, so that they are not redelivered.
-		last, cancel := k.q.outlast(ctx)
+		last, cancel := k.q.cleanupContext(ctx)
 		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
-			k.read = time.Time{} // the released items come first again
+			k.readAt = time.Time{} // the released items come first again
 		}
 		delivered += n
-		if err != nil || delivered == most {
+		if err != nil || delivered == limit {
 			return err
 		}
 		size := max(1, n/2)
 		if keptUp {
 			size = min(2*n, maxBatch, max(1, maxBatchBytes*n/max(bytes, 1)))
 		}
-		if most > 0 {
-			size = min(size, most-delivered)
+		if limit > 0 {
+			size = min(size, limit-delivered)
 		}
 		if batch, err = k.tryBatch(ctx, size); errors.Is(err, ErrEmpty) {
 			return nil
@@ -74,7 +74,7 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 		// Another consumer has probably claimed one of the entries. The rest are still in the queue, so
 		// reread the list to take them in order. A persistent error will surface on the next claim.
 		k.recordCollision()
-		k.read = time.Time{}
+		k.readAt = time.Time{}
 	}
 	batch := []*Item{first}
 	for _, i := range more {
@@ -90,7 +90,7 @@ func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
-	who := []byte(q.who)
+	who := []byte(q.clientName)
 	var claims []wire.MultiOp
 	paths := make([]string, len(names))
 	for i, name := range names {

@@ -16,41 +16,41 @@ var (
 	// ErrOptions means that the layout does not support an option.
 	ErrOptions = errors.New("option not supported by this layout")
 	// ErrEmpty means that there is no item to take. It matches [recipes.ErrWaitTimeout].
-	ErrEmpty = refuse(recipes.ErrWaitTimeout, "there is nothing to take")
+	ErrEmpty = newError(recipes.ErrWaitTimeout, "there is nothing to take")
 	// ErrNone means that the queue does not exist, because nothing was pushed yet. It matches ErrEmpty.
-	ErrNone = refuse(ErrEmpty, "there is no queue yet")
+	ErrNone = newError(ErrEmpty, "there is no queue yet")
 	// ErrFull means that the queue has too many items. It matches [recipes.ErrBusy].
-	ErrFull = refuse(recipes.ErrBusy, "the queue is full")
+	ErrFull = newError(recipes.ErrBusy, "the queue is full")
 	// ErrTooLong means that an item has too many bytes. It matches [ops.ErrTooLarge].
-	ErrTooLong = refuse(ops.ErrTooLarge, "the item is too large")
+	ErrTooLong = newError(ops.ErrTooLarge, "the item is too large")
 	// ErrNotClaimed means that the claim on an item was lost, so that another consumer may have it. It matches
 	// [lease.ErrDeleted].
-	ErrNotClaimed = refuse(lease.ErrDeleted, "the claim on the item is gone")
+	ErrNotClaimed = newError(lease.ErrDeleted, "the claim on the item is gone")
 	// ErrClaimUnconfirmed means that a claim request got no reply and was abandoned. It may have been counted
 	// as an attempt, so the error matches [ops.ErrOutcomeUnknown].
 	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the claim on an item; the item stays in the queue")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].
-	ErrBad = refuse(recipes.ErrBadData, "unexpected data under the path of the queue")
+	ErrBad = newError(recipes.ErrBadData, "unexpected data under the path of the queue")
 	// ErrLayout means that the queue has another layout. It matches ErrBad.
-	ErrLayout = refuse(ErrBad, "the queue has another layout")
+	ErrLayout = newError(ErrBad, "the queue has another layout")
 )
 
 // queueError is an error that originates in this package. It wraps kind but has its own message.
-type refusal struct {
+type queueError struct {
 	text string
 	kind error
 }
 
-func refuse(kind error, format string, args ...any) error {
-	return &refusal{fmt.Sprintf(format, args...), kind}
+func newError(kind error, format string, args ...any) error {
+	return &queueError{fmt.Sprintf(format, args...), kind}
 }
 
-func (r *refusal) Error() string { return r.text }
-func (r *refusal) Unwrap() error { return r.kind }
+func (r *queueError) Error() string { return r.text }
+func (r *queueError) Unwrap() error { return r.kind }
 
 // noNodeAsErrNone maps ErrNoNode to ErrNone, so that consumers treat a missing queue as empty and wait for
 // the first push.
-func orNone(err error) error {
+func noNodeAsErrNone(err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return ErrNone
 	}
@@ -59,6 +59,6 @@ func orNone(err error) error {
 
 // Refused reports whether err originated in this package rather than in the servers.
 func Refused(err error) bool {
-	_, ok := errors.AsType[*refusal](err)
+	_, ok := errors.AsType[*queueError](err)
 	return ok || errors.Is(err, ErrOptions)
 }

@@ -19,7 +19,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 		return nil
 	}
 	return w.q.retryRead(ctx, func() error {
-		stat, _, err := w.q.c.Exists(ctx, w.q.sidePath(recipelayout.QueueDead))
+		stat, _, err := w.q.c.Exists(ctx, w.q.metaPath(recipelayout.QueueDead))
 		if stat.NumChildren > 0 {
 			return errHalted
 		}
@@ -29,11 +29,11 @@ func (w *worker) checkHalt(ctx context.Context) error {
 
 // awaitHalt returns errHalted when any worker has made a dead letter.
 func (w *worker) awaitHalt(ctx context.Context) error {
-	folder := w.q.sidePath(recipelayout.QueueDead)
+	dir := w.q.metaPath(recipelayout.QueueDead)
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		names, _, change, err := w.q.c.ChildrenW(ctx, folder)
+		names, _, change, err := w.q.c.ChildrenW(ctx, dir)
 		if errors.Is(err, ops.ErrNoNode) {
-			return false, nil, w.q.makeFolder(ctx, folder)
+			return false, nil, w.q.createParent(ctx, dir)
 		}
 		if len(names) > 0 {
 			err = errHalted

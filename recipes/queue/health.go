@@ -72,15 +72,15 @@ func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]boo
 
 // healthyOthers counts the other workers of the queue that are not failing.
 func (w *worker) healthyOthers(ctx context.Context) (n int, err error) {
-	folder := ops.Parent(w.node)
-	names, err := w.q.list(ctx, folder)
+	dir := ops.Parent(w.node)
+	names, err := w.q.list(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
 	var paths []string
 	for _, name := range names {
 		if name != ops.Base(w.node) {
-			paths = append(paths, ops.Join(folder, name))
+			paths = append(paths, ops.Join(dir, name))
 		}
 	}
 	found, err := w.q.readAll(ctx, paths, ops.Want{Data: true})
@@ -105,7 +105,7 @@ func (q *Queue) readAll(ctx context.Context, paths []string, want ops.Want) (fou
 
 // shouldSkipLastAttempt reports whether this worker is failing and should leave the item's last attempt to a
 // healthy worker.
-func (w *worker) sparesLastTry(ctx context.Context, i *Item) bool {
+func (w *worker) shouldSkipLastAttempt(ctx context.Context, i *Item) bool {
 	if i.Try != w.Tries || !w.health.IsFailing() {
 		return false
 	}
@@ -118,13 +118,13 @@ const maxNewLetters = 64
 
 // finalStateReader determines the eventual result of failed items, for [job.Health]. An item that disappeared
 // without a dead letter has succeeded, unless the queue was cleared after it was pushed.
-type fateReader struct {
+type finalStateReader struct {
 	q        *Queue
 	failures *failures
 	newest   string // the last letter that was read
 }
 
-func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.Fate, error) {
+func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map[string]job.FinalState, error) {
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = r.q.entryPath(name)
@@ -133,37 +133,37 @@ func (r *fateReader) fates(ctx context.Context, names []string) (map[string]job.
 	if err != nil {
 		return nil, err
 	}
-	fates := make(map[string]job.Fate)
+	finalStates := make(map[string]job.FinalState)
 	for i, name := range names {
 		if errors.Is(found[i].Err, ops.ErrNoNode) {
-			fates[name] = job.DoneElsewhere
+			finalStates[name] = job.DoneElsewhere
 		}
 	}
-	if len(fates) == 0 {
+	if len(finalStates) == 0 {
 		return nil, nil
 	}
 	cleared, err := r.q.lastClear(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for name := range fates {
+	for name := range finalStates {
 		if last, _ := r.failures.get(name); last.created < cleared {
-			fates[name] = job.NoEvidence
+			finalStates[name] = job.NoEvidence
 		}
 	}
 	letters, complete, err := r.newLetters(ctx)
 	for _, name := range names {
-		if (!complete && fates[name] != job.Open) || slices.ContainsFunc(letters, func(l Letter) bool { return l.Entry == name }) {
-			fates[name] = job.NoEvidence
+		if (!complete && finalStates[name] != job.Unfinished) || slices.ContainsFunc(letters, func(l Letter) bool { return l.Entry == name }) {
+			finalStates[name] = job.NoEvidence
 		}
 	}
-	return fates, err
+	return finalStates, err
 }
 
 // newLetters returns the dead letters created since the last call. If there are more than maxNewLetters, it
 // returns none and complete is false.
-func (r *fateReader) newLetters(ctx context.Context) (letters []Letter, complete bool, err error) {
-	names, err := r.q.list(ctx, r.q.sidePath(recipelayout.QueueDead))
+func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, complete bool, err error) {
+	names, err := r.q.list(ctx, r.q.metaPath(recipelayout.QueueDead))
 	names = slices.DeleteFunc(names, func(name string) bool { return name <= r.newest })
 	if err != nil || len(names) == 0 {
 		return nil, true, err
@@ -179,7 +179,7 @@ func (r *fateReader) newLetters(ctx context.Context) (letters []Letter, complete
 
 // publishHealth tells other workers and the user whether this worker is failing.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
-	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(w.q.who, failing), ops.Any); err != nil {
+	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(w.q.clientName, failing), ops.Any); err != nil {
 		return err
 	}
 	w.notify("%s", job.HealthMessage(failing))
@@ -188,15 +188,15 @@ func (w *worker) publishHealth(ctx context.Context, failing bool) error {
 
 // backOff makes a failing worker wait before its next item, with exponential backoff. In drain mode the wait
 // ends early when the queue is empty.
-func (w *worker) rest(ctx context.Context) {
+func (w *worker) backOff(ctx context.Context) {
 	if !w.health.IsFailing() {
-		w.rests = 0
+		w.backoffCount = 0
 		return
 	}
-	w.rests++
-	ctx, cancel := context.WithTimeout(ctx, job.Rests.After(w.rests))
+	w.backoffCount++
+	ctx, cancel := context.WithTimeout(ctx, job.FailingBackoff.After(w.backoffCount))
 	defer cancel()
-	for await.Pause(ctx, job.Rests.First) && w.health.IsFailing() {
+	for await.Pause(ctx, job.FailingBackoff.First) && w.health.IsFailing() {
 		if w.Drain {
 			if names, err := w.q.list(ctx, w.q.entries); err == nil && len(names) == 0 {
 				return

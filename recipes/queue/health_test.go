@@ -20,8 +20,8 @@ func TestClearedItemHasNotSucceededElsewhere(t *testing.T) {
 	q, err := Open(clustertest.Dial(t, clustertest.Start(t, 1)), Place{Path: "/q"})
 	must(q, err)
 	must(q.register(ctx, recipelayout.QueueWorkers))
-	r := fateReader{q: q, failures: &failures{}}
-	for _, want := range []job.Fate{job.NoEvidence, job.DoneElsewhere} { // the second item is pushed after the clear
+	r := finalStateReader{q: q, failures: &failures{}}
+	for _, want := range []job.FinalState{job.NoEvidence, job.DoneElsewhere} { // the second item is pushed after the clear
 		must(q.Push(ctx, [][]byte{[]byte("x")}, PushOptions{}))
 		item, err := q.NewConsumer().TryNext(ctx)
 		must(item, err)
@@ -33,7 +33,7 @@ func TestClearedItemHasNotSucceededElsewhere(t *testing.T) {
 			err = item.Done(ctx)
 		}
 		must(nil, err)
-		if fates, err := r.fates(ctx, []string{item.Name}); err != nil || fates[item.Name] != want {
+		if fates, err := r.finalStates(ctx, []string{item.Name}); err != nil || fates[item.Name] != want {
 			t.Errorf("%v, want %v: %v", fates, want, err)
 		}
 	}

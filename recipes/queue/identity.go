@@ -13,7 +13,7 @@ import (
 // If the entries' parent is deleted and recreated, the sequence numbers restart, so a new item can reuse an
 // old name. A transaction cannot compare a czxid, so this check precedes each write attempt.
 func (i *Item) checkIdentity(ctx context.Context) error {
-	if i.sighting.isCurrent() {
+	if i.watch.isCurrent() {
 		return nil
 	}
 	stat, exists, err := i.q.c.Exists(ctx, i.Path())
@@ -28,21 +28,21 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 
 // entryWatch is the watch set on an entry when it was claimed. As long as it has not fired, checkIdentity
 // need not reread the entry.
-type sighting struct {
+type entryWatch struct {
 	at          time.Time // zero if the read has failed
 	change      <-chan ops.Event
 	reconnected <-chan struct{}
 }
 
 // maxWatchAge limits how long a watch is trusted, because a stalled connection delays its event.
-const maxSightingAge = time.Second
+const maxWatchAge = time.Second
 
 // isCurrent reports whether the entry is still the one that was read.
-func (s sighting) isCurrent() bool {
+func (s entryWatch) isCurrent() bool {
 	select {
 	case <-s.reconnected:
 		return false
 	default:
-		return len(s.change) == 0 && time.Since(s.at) < maxSightingAge
+		return len(s.change) == 0 && time.Since(s.at) < maxWatchAge
 	}
 }

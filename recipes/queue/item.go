@@ -23,7 +23,7 @@ type Item struct {
 	q               *Queue
 	raw             []byte // the data of its znode
 	created         int64  // czxid of the item's znode
-	sighting        sighting
+	watch           entryWatch
 	uncountedClaims int // number of claims that do not count as attempts
 }
 
@@ -42,11 +42,11 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	var (
 		data []byte
 		stat ops.Stat
-		seen sighting
+		seen entryWatch
 	)
 	mark := ops.Join(q.entryPath(name), "try")
-	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(q.who)), txn.Create(mark, nil), txn.Delete(mark)}
-	err := q.writeBy(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
+	claim := []wire.MultiOp{txn.Ephemeral(q.claimPath(name), []byte(q.clientName)), txn.Create(mark, nil), txn.Delete(mark)}
+	err := q.writeFunc(ctx, claim, func() (bool, error) { return q.holdsClaim(ctx, name) }, func() (err error) {
 		seen.reconnected = q.c.Changed()
 		data, stat, seen.change, err = q.c.MultiThenGetW(ctx, claim, q.entryPath(name))
 		seen.at = time.Now()
@@ -62,7 +62,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		return nil, err
 	}
 	if stat.Czxid == 0 { // the connection was lost before the read
-		seen = sighting{}
+		seen = entryWatch{}
 		err = q.retryRead(ctx, func() (err error) {
 			data, stat, err = q.c.Get(ctx, q.entryPath(name))
 			return err
@@ -73,7 +73,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 		}
 	}
 	item := q.claimed(name, data, stat)
-	item.sighting = seen
+	item.watch = seen
 	return item, nil
 }
 
@@ -81,14 +81,14 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
-		Name: name, Data: data, Try: max(tries(stat), 1), Runs: max(claimCount(stat), 1),
+		Name: name, Data: data, Try: max(attemptCount(stat), 1), Runs: max(claimCount(stat), 1),
 		q: q, raw: data, created: stat.Czxid, uncountedClaims: int(stat.Version),
 	}
 }
 
 // attemptCount returns the number of attempts at an entry: its claims minus the uncounted ones, which the
 // data version records.
-func tries(stat ops.Stat) int { return claimCount(stat) - int(stat.Version) }
+func attemptCount(stat ops.Stat) int { return claimCount(stat) - int(stat.Version) }
 
 // claimCount returns the number of times an entry was claimed, which is the number of children ever created
 // under it.
@@ -111,7 +111,7 @@ func (q *Queue) dropUnknownClaims(names ...string) { q.endClaims(names, q.delete
 // endClaims calls end if this session holds the claims. They were created in one transaction, so it checks
 // only the first. On any error it closes the session.
 func (q *Queue) endClaims(names []string, end func(context.Context, []string) error) {
-	ctx, cancel := q.outlast(context.Background())
+	ctx, cancel := q.cleanupContext(context.Background())
 	defer cancel()
 	mine := false
 	err := q.retryRead(ctx, func() (err error) {
@@ -152,7 +152,7 @@ func (q *Queue) deleteClaims(ctx context.Context, names []string) error {
 
 // cleanupContext returns a context for releasing a claim. It ignores the cancellation of ctx and expires
 // after the session timeout.
-func (q *Queue) outlast(ctx context.Context) (context.Context, context.CancelFunc) {
+func (q *Queue) cleanupContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), q.c.SessionTimeout())
 }
 
@@ -162,7 +162,7 @@ func (q *Queue) outlast(ctx context.Context) (context.Context, context.CancelFun
 func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.Delete(i.Path())) }
 
 // Release puts the item back as if it had not been tried.
-func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.keepTries()) }
+func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.uncountClaimOp()) }
 
 // Retry returns the item to the queue after a failed attempt. It becomes available to all consumers after the
 // given delay.
@@ -170,12 +170,12 @@ func (i *Item) Retry(ctx context.Context, after time.Duration) error {
 	if after <= 0 {
 		return i.releaseClaim(ctx)
 	}
-	return i.releaseClaim(ctx, i.q.delay(i.Name, after)...)
+	return i.releaseClaim(ctx, i.q.delayOps(i.Name, after)...)
 }
 
 // Postpone returns the item to the queue with a delay, without counting the attempt.
 func (i *Item) Postpone(ctx context.Context, after time.Duration) error {
-	return i.releaseClaim(ctx, append(i.q.delay(i.Name, after), i.keepTries())...)
+	return i.releaseClaim(ctx, append(i.q.delayOps(i.Name, after), i.uncountClaimOp())...)
 }
 
 // Bury turns the item into a dead letter with the given reason.
@@ -188,12 +188,12 @@ func (i *Item) Bury(ctx context.Context, reason string) error {
 	if err != nil {
 		return err
 	}
-	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.sidePath(recipelayout.QueueDead, "letter-"), letter))
+	return i.releaseClaim(ctx, txn.Delete(i.Path()), txn.Sequential(i.q.metaPath(recipelayout.QueueDead, "letter-"), letter))
 }
 
 // uncountClaimOp returns an operation that excludes the current claim from the attempt count. It rewrites the
 // same data, which increments the entry's version; see attemptCount.
-func (i *Item) keepTries() wire.MultiOp {
+func (i *Item) uncountClaimOp() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
@@ -210,7 +210,7 @@ func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) err
 		mine, err := q.holdsClaim(ctx, i.Name)
 		return !mine, err
 	}
-	return q.writeBy(ctx, all, applied, func() error {
+	return q.writeFunc(ctx, all, applied, func() error {
 		if err := i.checkIdentity(ctx); err != nil {
 			return err
 		}
@@ -226,18 +226,18 @@ func (i *Item) missingNodeError(claim string, err error) error {
 	case !ok || !errors.Is(err, ops.ErrNoNode):
 		return err
 	case bad.Path == claim:
-		return &ops.Error{Op: "queue", Path: i.q.path, Err: refuse(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name)}
+		return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrNotClaimed, "the claim on %s is gone: another consumer may have the item", i.Name)}
 	}
 	i.q.dropUnknownClaims(i.Name)
-	return &ops.Error{Op: "queue", Path: i.q.path, Err: refuse(ErrBad, "%s was deleted while it was claimed", i.Name)}
+	return &ops.Error{Op: "queue", Path: i.q.path, Err: newError(ErrBad, "%s was deleted while it was claimed", i.Name)}
 }
 
 // delayOps returns the operations that hide an entry from all consumers for d. They create a persistent
 // claim, and a delay znode whose name records when the claim is to be deleted.
-func (q *Queue) delay(name string, d time.Duration) []wire.MultiOp {
+func (q *Queue) delayOps(name string, d time.Duration) []wire.MultiOp {
 	until := time.Now().Add(d)
 	return []wire.MultiOp{
 		txn.Create(q.claimPath(name), fmt.Appendf(nil, "delayed until %s", until.UTC().Format(time.RFC3339))),
-		txn.Create(q.sidePath(recipelayout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
+		txn.Create(q.metaPath(recipelayout.QueueDelayed, fmt.Sprintf("%013d-%s", until.UnixMilli(), name)), nil),
 	}
 }

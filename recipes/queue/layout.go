@@ -31,7 +31,7 @@ func Layouts() []string {
 
 func (l Layout) validate() error {
 	if !slices.Contains(Layouts(), string(l)) {
-		return refuse(ErrOptions, "there is no layout %q; there are %s", string(l), strings.Join(Layouts(), ", "))
+		return newError(ErrOptions, "there is no layout %q; there are %s", string(l), strings.Join(Layouts(), ", "))
 	}
 	return nil
 }
@@ -63,11 +63,11 @@ const (
 func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 	switch {
 	case o.Delay > 0 && l != Kazoo && l != CuratorDelay:
-		return "", refuse(ErrOptions, "items of the layout %s cannot be delayed", l)
+		return "", newError(ErrOptions, "items of the layout %s cannot be delayed", l)
 	case o.Prioritized && (l == Plain || l == CuratorDelay):
-		return "", refuse(ErrOptions, "items of the layout %s have no priority", l)
+		return "", newError(ErrOptions, "items of the layout %s have no priority", l)
 	case o.Prioritized && l == Curator && o.ID != "":
-		return "", refuse(ErrOptions, "an item of the layout %s has a priority or an id, not both", l)
+		return "", newError(ErrOptions, "an item of the layout %s has a priority or an id, not both", l)
 	}
 	switch l {
 	case Kazoo, KazooQueue:
@@ -76,7 +76,7 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 			p = o.Priority
 		}
 		if p < 0 || p > maxPriority {
-			return "", refuse(ErrOptions, "a priority of the layout %s is a number from 0, which comes first, to %d", l, maxPriority)
+			return "", newError(ErrOptions, "a priority of the layout %s is a number from 0, which comes first, to %d", l, maxPriority)
 		}
 		return fmt.Sprintf(recipelayout.KazooItem+"%03d-", p), nil
 	case CuratorDelay:
@@ -92,7 +92,7 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 func curatorName(o PushOptions) (string, error) {
 	switch {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
-		return "", refuse(ErrOptions, "a priority of the layout %s must fit in 32 bits", Curator)
+		return "", newError(ErrOptions, "a priority of the layout %s must fit in 32 bits", Curator)
 	case o.Prioritized && o.Priority < 0:
 		return fmt.Sprintf(recipelayout.CuratorItem+"0%08X", uint32(o.Priority)), nil
 	case o.Prioritized:

@@ -34,9 +34,9 @@ const (
 // and never do.
 const pushesPerSweep = 64
 
-func (q *Queue) linesFolder() string { return q.sidePath(recipelayout.QueueLines) }
+func (q *Queue) linesPath() string { return q.metaPath(recipelayout.QueueLines) }
 
-func (q *Queue) lineMark(name string) string { return q.sidePath(recipelayout.QueueLines, name) }
+func (q *Queue) lineMark(name string) string { return q.metaPath(recipelayout.QueueLines, name) }
 
 // add sends a transaction that creates sequential entries. If lines is set, it marks them as lines of text.
 func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send func([]wire.MultiOp) ([]wire.MultiResult, error)) error {
@@ -62,8 +62,8 @@ func (q *Queue) add(ctx context.Context, all []wire.MultiOp, lines bool, send fu
 		return err
 	}
 	replace := []wire.MultiOp{txn.Delete(provisional), txn.Create(q.lineMark(span.String()), nil)}
-	_, _, folder, _ := q.c.MultiThenGet(ctx, replace, q.linesFolder()) // on failure, the provisional mark stays in effect
-	if created := (folder.Cversion + folder.NumChildren) / 2; created > 0 && created/2%pushesPerSweep == 0 {
+	_, _, dir, _ := q.c.MultiThenGet(ctx, replace, q.linesPath()) // on failure, the provisional mark stays in effect
+	if created := (dir.Cversion + dir.NumChildren) / 2; created > 0 && created/2%pushesPerSweep == 0 {
 		q.removeOldLineMarks(ctx)
 	}
 	return nil
@@ -133,7 +133,7 @@ func (c *lineCache) forget(names []string) {
 // readLineMarks reads the marks of all entries that the session has seen.
 func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 	m.seen = q.c.Seen()
-	if m.names, err = q.list(ctx, q.linesFolder()); err != nil {
+	if m.names, err = q.list(ctx, q.linesPath()); err != nil {
 		return m, err
 	}
 	replaced := false
@@ -151,7 +151,7 @@ func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 		replaced = replaced || !exists
 	}
 	if replaced { // list again to find the replacement; new provisional marks belong to pushes after m.seen
-		if m.names, err = q.list(ctx, q.linesFolder()); err != nil {
+		if m.names, err = q.list(ctx, q.linesPath()); err != nil {
 			return m, err
 		}
 	}
@@ -184,10 +184,10 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 	var wg sync.WaitGroup
-	var unread error
+	var readErr error
 	if !current {
 		wg.Go(func() {
-			if marks, unread = i.q.readLineMarks(ctx); unread == nil {
+			if marks, readErr = i.q.readLineMarks(ctx); readErr == nil {
 				i.q.lines.set(marks)
 			}
 		})
@@ -197,7 +197,7 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	if errors.Is(err, ops.ErrNoNode) {
 		err = nil // the next operation on the item reports that it is gone
 	}
-	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(unread, err)
+	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(readErr, err)
 }
 
 // lineACL returns an open ACL with a redundant entry. It is the only line mark that zooctl releases up to
@@ -209,7 +209,7 @@ func lineACL() []wire.ACL {
 
 // removeOldLineMarks deletes the marks of entries that no longer exist.
 func (q *Queue) removeOldLineMarks(ctx context.Context) {
-	marks, err := q.list(ctx, q.linesFolder())
+	marks, err := q.list(ctx, q.linesPath())
 	if err != nil || len(marks) == 0 {
 		return
 	}

@@ -66,7 +66,7 @@ func (q *Queue) describe(ctx context.Context, e *Entry) error {
 		return err
 	}
 	pushed := stat.Created()
-	e.Tries = max(tries(stat), 0)
+	e.Tries = max(attemptCount(stat), 0)
 	e.Size = int(stat.DataLength)
 	e.Pushed = &pushed
 	if e.State != Taken {
@@ -90,10 +90,10 @@ type Counts struct {
 
 // Count counts the items without reading their names.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
-	folders := []string{q.entries, q.taken, q.sidePath(recipelayout.QueueDelayed), q.sidePath(recipelayout.QueueDead)}
-	n := make([]int, len(folders))
-	err := forEachConcurrently(folders, func(i int, folder *string) error {
-		stat, _, err := q.c.Exists(ctx, *folder)
+	dirs := []string{q.entries, q.taken, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
+	n := make([]int, len(dirs))
+	err := forEachConcurrently(dirs, func(i int, dir *string) error {
+		stat, _, err := q.c.Exists(ctx, *dir)
 		n[i] = int(stat.NumChildren)
 		return err
 	})
@@ -108,7 +108,7 @@ func (q *Queue) Count(ctx context.Context) (Counts, error) {
 func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 	all, err := q.List(ctx, false)
 	if err != nil {
-		return Entry{}, nil, orNone(err)
+		return Entry{}, nil, noNodeAsErrNone(err)
 	}
 	for _, e := range all {
 		if e.State != Waiting {
@@ -147,11 +147,11 @@ func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	for _, name := range names {
 		for _, l := range []Layout{KazooQueue, Curator, Plain} {
 			if _, ok := l.parse(name); (ok && l.prefix() != q.layout.prefix()) || (ok && l == KazooQueue && q.layout.nested()) {
-				return refuse(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
+				return newError(ErrLayout, "%s has items of another layout, such as %s", q.path, name)
 			}
 		}
 		if name == recipelayout.QueueEntries && !q.layout.nested() {
-			return refuse(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
+			return newError(ErrLayout, "%s has its items in %s, as the layout %s does", q.path, ops.Join(q.path, name), Kazoo)
 		}
 	}
 	return nil

@@ -37,8 +37,8 @@ func (q *Queue) readNames(ctx context.Context) (listing, error) {
 		all  [3][]string
 		errs [3]error
 	)
-	for i, folder := range []string{q.entries, q.taken, q.sidePath(recipelayout.QueueDelayed)} {
-		wg.Go(func() { all[i], errs[i] = q.list(ctx, folder) })
+	for i, dir := range []string{q.entries, q.taken, q.metaPath(recipelayout.QueueDelayed)} {
+		wg.Go(func() { all[i], errs[i] = q.list(ctx, dir) })
 	}
 	wg.Wait()
 	n := listing{taken: make(map[string]bool, len(all[1])), delayed: make(map[string]string, len(all[2]))}
@@ -55,9 +55,9 @@ func (q *Queue) readNames(ctx context.Context) (listing, error) {
 	for _, name := range all[1] {
 		n.taken[name] = true
 	}
-	for _, note := range all[2] {
-		if name, _ := recipelayout.ParseDelay(note); name != "" {
-			n.delayed[name] = note
+	for _, delayName := range all[2] {
+		if name, _ := recipelayout.ParseDelay(delayName); name != "" {
+			n.delayed[name] = delayName
 		}
 	}
 	return n, nil
@@ -77,11 +77,11 @@ func (n *listing) orphanedDelays() (orphans []entry) {
 	if len(n.delayed) == 0 {
 		return nil
 	}
-	notes := maps.Clone(n.delayed)
+	delayNames := maps.Clone(n.delayed)
 	for _, e := range n.entries {
-		delete(notes, e.name)
+		delete(delayNames, e.name)
 	}
-	for name := range notes {
+	for name := range delayNames {
 		if e := (entry{name: name}); time.Now().After(n.dueAt(e)) {
 			orphans = append(orphans, e)
 		}
@@ -105,11 +105,11 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	}
 	k.q.removeLineMarks(ctx, marks, n.entries)
 	k.list = k.list[:0]
-	k.from = 0
-	k.read = time.Now()
+	k.cursor = 0
+	k.readAt = time.Now()
 	k.used = false
-	k.left = len(n.entries)
-	k.next = 0
+	k.totalEntries = len(n.entries)
+	k.nextDue = 0
 	k.collisions = 0
 	var over []entry
 	for _, e := range n.entries {
@@ -118,8 +118,8 @@ func (k *Consumer) refresh(ctx context.Context) error {
 		delayed := n.delayed[e.name] != ""
 		switch {
 		case !due.IsZero() && wait > 0:
-			if k.next == 0 || wait < k.next {
-				k.next = wait
+			if k.nextDue == 0 || wait < k.nextDue {
+				k.nextDue = wait
 			}
 			continue
 		case delayed && len(over) == maxInFlight, !delayed && n.taken[e.name]:
@@ -134,8 +134,8 @@ func (k *Consumer) refresh(ctx context.Context) error {
 }
 
 // endDelay ends the delay of an entry, unless another consumer has done so.
-func (q *Queue) endDelay(ctx context.Context, name, note string) error {
-	path := q.sidePath(recipelayout.QueueDelayed, note)
+func (q *Queue) endDelay(ctx context.Context, name, delayName string) error {
+	path := q.metaPath(recipelayout.QueueDelayed, delayName)
 	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claimPath(name))}, q.isDeleted(ctx, path))
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil

@@ -65,7 +65,7 @@ func (q *Queue) PushInBatches(ctx context.Context, items [][]byte, o PushOptions
 // batch.
 func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic bool) (int, error) {
 	if o.ID != "" && len(items) != 1 {
-		return 0, refuse(ErrOptions, "a push with an id requires exactly one item, got %d", len(items))
+		return 0, newError(ErrOptions, "a push with an id requires exactly one item, got %d", len(items))
 	}
 	name, err := q.layout.name(o, time.Now())
 	if err != nil {
@@ -75,20 +75,20 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 		return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 	}
 	named := o.Delay > 0 && q.layout == Kazoo
-	var t *ticket
+	var t *pushToken
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.c.Prepare(ctx) })
-	if session.IsDisposable(ctx) && !o.Lines && o.ID == "" { // an ID's persistent znode already serves as an idempotency token
-		preparing.Go(func() { t = q.createTicket(ctx) })
+	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // an ID's persistent znode already serves as an idempotency token
+		preparing.Go(func() { t = q.createToken(ctx) })
 	}
 	var next int64
 	if !o.Force || named {
-		next, err = q.checkRoom(ctx, len(items), o.Force)
+		next, err = q.checkCapacity(ctx, len(items), o.Force)
 	}
 	preparing.Wait()
 	if err != nil {
 		if t != nil {
-			q.deleteTicket(ctx, t)
+			q.deleteToken(ctx, t)
 		}
 		return 0, err
 	}
@@ -105,11 +105,11 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	}
 	all := slices.Concat(writes...)
 	if t != nil {
-		err = q.pushWithTicket(ctx, all, t)
+		err = q.pushWithToken(ctx, all, t)
 	} else {
 		err = q.add(ctx, all, o.Lines && !named, func(all []wire.MultiOp) ([]wire.MultiResult, error) { return q.pushOnce(ctx, all, o.ID) })
 	}
-	if errors.Is(err, errKnown) {
+	if errors.Is(err, errDuplicateID) {
 		return 0, nil
 	}
 	if err != nil {
@@ -123,9 +123,9 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 	for _, item := range items {
 		switch n := len(q.layout.pack(item)); {
 		case n > maxItem:
-			return refuse(ErrTooLong, "an item has %d bytes; the limit is %d", len(item), maxItem)
+			return newError(ErrTooLong, "an item has %d bytes; the limit is %d", len(item), maxItem)
 		case len(item) > MaxBytes && !force:
-			return refuse(ErrTooLong, "an item has %d bytes: more than %d make ZooKeeper slow for all clients", len(item), MaxBytes)
+			return newError(ErrTooLong, "an item has %d bytes: more than %d make ZooKeeper slow for all clients", len(item), MaxBytes)
 		}
 	}
 	return nil
@@ -133,15 +133,15 @@ func (q *Queue) checkSizes(items [][]byte, force bool) error {
 
 // checkCapacity rejects a push that would exceed MaxEntries or exhaust the sequence numbers, unless force is
 // set. It returns the next sequence number.
-func (q *Queue) checkRoom(ctx context.Context, more int, force bool) (next int64, err error) {
+func (q *Queue) checkCapacity(ctx context.Context, more int, force bool) (next int64, err error) {
 	next, count, err := q.readEntries(ctx)
 	switch {
 	case err != nil, force:
 		return next, err
 	case next+int64(more) >= math.MaxInt32:
-		err = q.errUsedUp()
+		err = q.errSequenceExhausted()
 	case count+more > MaxEntries:
-		err = refuse(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+more, MaxEntries)
+		err = newError(ErrFull, "the queue would have %d items: more than %d make ZooKeeper slow for all clients", count+more, MaxEntries)
 	default:
 		return next, nil
 	}
@@ -158,8 +158,8 @@ func (q *Queue) readEntries(ctx context.Context) (next int64, count int, err err
 	return int64(uint32(stat.Cversion+stat.NumChildren) / 2), int(stat.NumChildren), err
 }
 
-func (q *Queue) errUsedUp() error {
-	return refuse(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entries)
+func (q *Queue) errSequenceExhausted() error {
+	return newError(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entries)
 }
 
 // delayedPushOps returns the operations that push a delayed item. The server cannot choose the name of its
@@ -174,11 +174,11 @@ func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOpt
 	}
 	create := txn.Create(q.entryPath(name), q.layout.pack(item))
 	create.OpenACL = acl
-	return append([]wire.MultiOp{create}, q.delay(name, o.Delay)...)
+	return append([]wire.MultiOp{create}, q.delayOps(name, o.Delay)...)
 }
 
 // errDuplicateID means that PushOptions.ID has been used before.
-var errKnown = errors.New("an item with this id was pushed before")
+var errDuplicateID = errors.New("an item with this id was pushed before")
 
 // pushOnce applies a push exactly once. The transaction writes a random push ID to this session's marker
 // znode and, if id is set, to the deduplication znode. After a lost reply, reading it back shows whether the
@@ -186,29 +186,29 @@ var errKnown = errors.New("an item with this id was pushed before")
 func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([]wire.MultiResult, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	path, this := q.markPath(), rand.Text()
-	mark := txn.Ephemeral(path, []byte(this))
-	if q.last != "" {
-		mark = ops.SetOp(path, []byte(this), ops.Any)
+	path, pushID := q.markerPath(), rand.Text()
+	mark := txn.Ephemeral(path, []byte(pushID))
+	if q.lastPushID != "" {
+		mark = ops.SetOp(path, []byte(pushID), ops.Any)
 	}
 	for {
-		all, witness := append([]wire.MultiOp{mark}, push...), path
-		if q.local { // no marker is possible, but its parent must exist to identify the path as a queue
+		all, proofPath := append([]wire.MultiOp{mark}, push...), path
+		if q.localSession { // no marker is possible, but its parent must exist to identify the path as a queue
 			all = append(txn.Absent(path), push...)
 		}
 		if id != "" {
-			all = append(all, useID(q.sidePath(recipelayout.QueueIDs, ""), id, this, time.Now())...)
-			witness = all[len(all)-1].Create.Path
+			all = append(all, recordIDOps(q.metaPath(recipelayout.QueueIDs, ""), id, pushID, time.Now())...)
+			proofPath = all[len(all)-1].Create.Path
 		}
 		before := q.c.Seen()
 		results, err := q.writeWithResults(ctx, all, func() (bool, error) {
-			data, _, err := q.c.Get(ctx, witness)
+			data, _, err := q.c.Get(ctx, proofPath)
 			switch {
 			case !errors.Is(err, ops.ErrNoNode):
-				return string(data) == this, err
-			case id == "" && q.local && path != q.markPath(): // the session changed, and a local session's in-flight write may still be applied
+				return string(data) == pushID, err
+			case id == "" && q.localSession && path != q.markerPath(): // the session changed, and a local session's in-flight write may still be applied
 				return false, ops.ErrOutcomeUnknown
-			case id == "" && (q.local || path != q.markPath()): // the marker would be missing even if the push had been applied
+			case id == "" && (q.localSession || path != q.markerPath()): // the marker would be missing even if the push had been applied
 				return false, q.checkUnchanged(ctx, before)
 			}
 			return false, nil
@@ -216,18 +216,18 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 		bad, _ := errors.AsType[*ops.Error](err)
 		switch {
 		case err == nil:
-			q.last = this
+			q.lastPushID = pushID
 			return results, nil
-		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.local:
-			q.local = true
-		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.local: // another Queue of this session has created it
-			mark = ops.SetOp(path, []byte(this), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.local: // a user has deleted it
-			mark = txn.Ephemeral(path, []byte(this))
+		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.localSession:
+			q.localSession = true
+		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.localSession: // another Queue of this session has created it
+			mark = ops.SetOp(path, []byte(pushID), ops.Any)
+		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.localSession: // a user has deleted it
+			mark = txn.Ephemeral(path, []byte(pushID))
 		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // Apache ZooKeeper repeats the last number
-			return nil, q.errUsedUp()
+			return nil, q.errSequenceExhausted()
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
-			return nil, errKnown
+			return nil, errDuplicateID
 		default:
 			return nil, err
 		}
@@ -235,8 +235,8 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 }
 
 // markerPath returns the path of the znode that holds the push ID of this session's last push.
-func (q *Queue) markPath() string {
-	return q.sidePath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
+func (q *Queue) markerPath() string {
+	return q.metaPath(recipelayout.QueuePushing, fmt.Sprintf("%x", uint64(q.c.SessionID())))
 }
 
 // checkUnchanged fails with [ops.ErrOutcomeUnknown] if an item may have been added since the given zxid.
@@ -251,14 +251,14 @@ func (q *Queue) checkUnchanged(ctx context.Context, before int64) error {
 // recordIDOps returns the operations that record id under today's date; the last operation creates the
 // record. They fail if id is already recorded for yesterday, today or tomorrow (another machine's clock may
 // be ahead). Creating and deleting a znode asserts that it does not exist.
-func useID(folder, id, push string, now time.Time) []wire.MultiOp {
+func recordIDOps(dir, id, push string, now time.Time) []wire.MultiOp {
 	name := "id-" + url.PathEscape(id)
 	var all []wire.MultiOp
 	for _, days := range []int{-1, 1} {
-		path := folder + day(now, days) + "/" + name
+		path := dir + day(now, days) + "/" + name
 		all = append(all, txn.Create(path, nil), txn.Delete(path))
 	}
-	return append(all, txn.Create(folder+day(now, 0)+"/"+name, []byte(push)))
+	return append(all, txn.Create(dir+day(now, 0)+"/"+name, []byte(push)))
 }
 
 func day(now time.Time, later int) string {
@@ -268,10 +268,10 @@ func day(now time.Time, later int) string {
 // removeOldIDs deletes the ids of days that no push checks any more. The first push of a day calls
 // it. If it fails, the next day's call deletes them.
 func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
-	days, err := q.list(ctx, q.sidePath(recipelayout.QueueIDs))
+	days, err := q.list(ctx, q.metaPath(recipelayout.QueueIDs))
 	for _, d := range days {
 		if err == nil && d < day(now, -2) {
-			_, err = q.c.Remove(ctx, q.sidePath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
+			_, err = q.c.Remove(ctx, q.metaPath(recipelayout.QueueIDs, d), ops.RemoveOptions{Recursive: true})
 		}
 	}
 }

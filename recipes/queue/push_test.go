@@ -19,7 +19,7 @@ func pushAsCommand(t *testing.T, servers string, items [][]byte, o queue.PushOpt
 	t.Helper()
 	c := clustertest.Dial(t, servers)
 	defer func() { _ = c.Close() }()
-	return open(t, c, queue.Kazoo).Push(session.Disposable(session.OwnedByProgram(t.Context())), items, o)
+	return open(t, c, queue.Kazoo).Push(session.OneShot(session.OwnedByProgram(t.Context())), items, o)
 }
 
 func TestPushLeavesNoTicketOrMark(t *testing.T) {

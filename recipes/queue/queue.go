@@ -19,17 +19,17 @@ import (
 
 // Queue is a handle on a queue for one session. It is safe for concurrent use.
 type Queue struct {
-	c       *ops.Recipe
-	path    string
-	layout  Layout
-	entries string // the parent of the items
-	taken   string // the parent of the claims
-	side    string // path prefix of the bookkeeping znodes
-	who     string // the client's name in its claims and registrations
+	c          *ops.Recipe
+	path       string
+	layout     Layout
+	entries    string // the parent of the items
+	taken      string // the parent of the claims
+	metaPrefix string // path prefix of the bookkeeping znodes
+	clientName string // the client's name in its claims and registrations
 
-	mu    sync.Mutex // serializes pushes; guards lastPushID and localSession
-	last  string     // random ID of the last successful push
-	local bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
+	mu           sync.Mutex // serializes pushes; guards lastPushID and localSession
+	lastPushID   string     // random ID of the last successful push
+	localSession bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
 
 	lines *lineCache
 }
@@ -50,26 +50,26 @@ func Open(c *ops.Conn, at Place) (*Queue, error) {
 	if err := ops.CheckPath(at.Path); err != nil {
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: err}
 	}
-	q := &Queue{lines: &lineCache{}, who: recipes.Who(), path: at.Path, layout: l, entries: at.Path, side: at.Path + recipelayout.QueueSideSuffix + "/"}
+	q := &Queue{lines: &lineCache{}, clientName: recipes.Who(), path: at.Path, layout: l, entries: at.Path, metaPrefix: at.Path + recipelayout.QueueSiblingSuffix + "/"}
 	if l.nested() {
-		q.entries, q.side = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
+		q.entries, q.metaPrefix = ops.Join(at.Path, recipelayout.QueueEntries), strings.TrimSuffix(at.Path, "/")+"/"
 	}
-	q.taken = q.sidePath(recipelayout.QueueTaken)
+	q.taken = q.metaPath(recipelayout.QueueTaken)
 	switch {
 	case at.Locks == "":
 	case l.nested():
-		return nil, refuse(ErrOptions, "the layout %s always stores its claims in %s", l, q.taken)
+		return nil, newError(ErrOptions, "the layout %s always stores its claims in %s", l, q.taken)
 	case ops.CheckPath(at.Locks) != nil:
 		return nil, &ops.Error{Op: "queue", Path: at.Path, Err: fmt.Errorf("claims in %s: %w", at.Locks, ops.CheckPath(at.Locks))}
 	default:
 		q.taken = at.Locks
 	}
-	q.c = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSideSuffix, q.taken)
+	q.c = c.Recipe(q.path).Beside(q.path+recipelayout.QueueSiblingSuffix, q.taken)
 	return q, nil
 }
 
 // metaPath returns the path of a bookkeeping znode, such as dead/ or workers/.
-func (q *Queue) sidePath(names ...string) string { return q.side + strings.Join(names, "/") }
+func (q *Queue) metaPath(names ...string) string { return q.metaPrefix + strings.Join(names, "/") }
 
 func (q *Queue) entryPath(name string) string { return ops.Join(q.entries, name) }
 func (q *Queue) claimPath(name string) string { return ops.Join(q.taken, name) }
@@ -78,12 +78,12 @@ func (q *Queue) claimPath(name string) string { return ops.Join(q.taken, name) }
 // elapsed.
 func (q *Queue) retryRead(ctx context.Context, f func() error) error {
 	began := time.Now()
-	return ops.Retry(ctx, func(err error) bool { return q.mayPass(err, began) }, f)
+	return ops.Retry(ctx, func(err error) bool { return q.isRetryable(err, began) }, f)
 }
 
 // isRetryable reports whether a request failed because no server is reachable, and the session may still be
 // alive.
-func (q *Queue) mayPass(err error, began time.Time) bool {
+func (q *Queue) isRetryable(err error, began time.Time) bool {
 	return ops.Transient(err) && time.Since(began) < q.c.SessionTimeout()
 }
 
@@ -97,7 +97,7 @@ func (q *Queue) write(ctx context.Context, all []wire.MultiOp, applied func() (b
 
 // writeWithResults is like write, but also returns the results, which are nil if the reply was lost.
 func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applied func() (bool, error)) (results []wire.MultiResult, err error) {
-	err = q.writeBy(ctx, all, applied, func() (err error) {
+	err = q.writeFunc(ctx, all, applied, func() (err error) {
 		results, err = q.c.Multi(ctx, all)
 		return err
 	})
@@ -105,14 +105,14 @@ func (q *Queue) writeWithResults(ctx context.Context, all []wire.MultiOp, applie
 }
 
 // writeFunc is like write, but calls send to send the transaction.
-func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() (bool, error), send func() error) error {
+func (q *Queue) writeFunc(ctx context.Context, all []wire.MultiOp, applied func() (bool, error), send func() error) error {
 	for began := time.Now(); ; {
 		err := send()
 		if err == nil {
 			return nil
 		}
-		if folder, ok := q.missingParent(all, err); ok {
-			if err := q.makeFolder(ctx, folder); err != nil {
+		if dir, ok := q.missingParent(all, err); ok {
+			if err := q.createParent(ctx, dir); err != nil {
 				return err
 			}
 			continue
@@ -133,15 +133,15 @@ func (q *Queue) writeBy(ctx context.Context, all []wire.MultiOp, applied func() 
 			}
 			continue
 		}
-		if !q.mayPass(err, began) || !await.Pause(ctx, ops.RetryPause) {
+		if !q.isRetryable(err, began) || !await.Pause(ctx, ops.RetryPause) {
 			return q.wrapError(err)
 		}
 	}
 }
 
 // withClientName returns a copy of q that uses a different client name.
-func (q *Queue) named(who string) *Queue {
-	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, side: q.side, who: who, lines: q.lines}
+func (q *Queue) withClientName(who string) *Queue {
+	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, metaPrefix: q.metaPrefix, clientName: who, lines: q.lines}
 }
 
 // wrapError adds the path of the queue to an error of a whole transaction.
@@ -155,7 +155,7 @@ func (q *Queue) wrapError(err error) error {
 func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
 
 // missingParent returns the parent whose absence made a transaction fail, if the queue may create it.
-func (q *Queue) missingParent(all []wire.MultiOp, err error) (folder string, ok bool) {
+func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok bool) {
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok || !errors.Is(err, ops.ErrNoNode) {
 		return "", false
@@ -167,21 +167,21 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (folder string, ok 
 		if op.Create.Path != bad.Path || bad.Path == "" {
 			continue
 		}
-		folder := ops.Parent(bad.Path)
-		return folder, folder == q.entries || folder == q.taken || (strings.HasPrefix(folder, q.side) && ops.Parent(folder) != q.entries)
+		dir := ops.Parent(bad.Path)
+		return dir, dir == q.entries || dir == q.taken || (strings.HasPrefix(dir, q.metaPrefix) && ops.Parent(dir) != q.entries)
 	}
 	return "", false
 }
 
-func (q *Queue) makeFolder(ctx context.Context, folder string) error {
-	if strings.HasPrefix(folder, q.sidePath(recipelayout.QueueIDs, "")) {
+func (q *Queue) createParent(ctx context.Context, dir string) error {
+	if strings.HasPrefix(dir, q.metaPath(recipelayout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
-	if folder == q.entries { // the sequence numbers start again
+	if dir == q.entries { // the sequence numbers start again
 		q.removeOldLineMarks(ctx)
 	}
 	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry here: an unstable connection may not survive both the transaction and this create
-		_, err := q.c.Create(ctx, folder, nil, ops.CreateOptions{Parents: true})
+		_, err := q.c.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
 	if errors.Is(err, ops.ErrNodeExists) || isOutcomeUnknown(err) || ops.Transient(err) {
@@ -191,9 +191,9 @@ func (q *Queue) makeFolder(ctx context.Context, folder string) error {
 }
 
 // list returns the names of dir's children, or nil if dir does not exist.
-func (q *Queue) list(ctx context.Context, folder string) (names []string, err error) {
+func (q *Queue) list(ctx context.Context, dir string) (names []string, err error) {
 	err = q.retryRead(ctx, func() (err error) {
-		names, _, err = q.c.Children(ctx, folder)
+		names, _, err = q.c.Children(ctx, dir)
 		return err
 	})
 	if errors.Is(err, ops.ErrNoNode) {
@@ -206,7 +206,7 @@ func (q *Queue) list(ctx context.Context, folder string) (names []string, err er
 // typing error.
 func (q *Queue) awaitCreation(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		_, there, change, err := q.c.ExistsW(ctx, q.path)
-		return there, change, err
+		_, exists, change, err := q.c.ExistsW(ctx, q.path)
+		return exists, change, err
 	})
 }

@@ -28,12 +28,12 @@ func TestTicketIsOldOnlyByItsNameAndTheClockOfTheServers(t *testing.T) {
 	t.Parallel()
 	old, recent := "ticket-2001-01-01-A", "ticket-"+day(time.Now(), 0)+"-B"
 	q := queueWithPushes(t, "1000a", old, recent)
-	own := q.createTicket(t.Context())
+	own := q.createToken(t.Context())
 	names := clustertest.Children(t, q.c.Conn, "/q/pushing")
 	if own == nil || len(names) != 4 {
 		t.Fatalf("the ticket of a pusher with a wrong clock is gone: %v", names)
 	}
-	q.removeOldTickets(t.Context(), own, names, 0)
+	q.removeOldTokens(t.Context(), own, names, 0)
 	if names = clustertest.Children(t, q.c.Conn, "/q/pushing"); len(names) != 3 || slices.Contains(names, old) {
 		t.Errorf("%v is left, want all but %s", names, old)
 	}
@@ -42,8 +42,8 @@ func TestTicketIsOldOnlyByItsNameAndTheClockOfTheServers(t *testing.T) {
 func TestMissingTicketProvesNothingIfAnotherClientMayHaveDeletedIt(t *testing.T) {
 	t.Parallel()
 	q := queueWithPushes(t, "1000a")
-	own := q.createTicket(t.Context())
-	q.deleteTicket(t.Context(), own)
+	own := q.createToken(t.Context())
+	q.deleteToken(t.Context(), own)
 	entries, err := q.c.Create(t.Context(), q.entries, nil, ops.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
@@ -52,15 +52,15 @@ func TestMissingTicketProvesNothingIfAnotherClientMayHaveDeletedIt(t *testing.T)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if used, err := q.isTicketUsed(t.Context(), own); !used || err != nil {
+	if used, err := q.isTokenUsed(t.Context(), own); !used || err != nil {
 		t.Errorf("a ticket that is gone: used %v, %v", used, err)
 	}
-	for name, other := range map[string]ticket{
-		"in a new folder":       {own.path, own.folder - 1, own.since, own.created},
-		"with the same entries": {own.path, own.folder, stat.Pzxid, own.created},
-		"after a long sleep":    {own.path, own.folder, own.since, own.created.Add(-ticketLifetime)},
+	for name, other := range map[string]pushToken{
+		"in a new folder":       {own.path, own.parentCzxid - 1, own.since, own.created},
+		"with the same entries": {own.path, own.parentCzxid, stat.Pzxid, own.created},
+		"after a long sleep":    {own.path, own.parentCzxid, own.since, own.created.Add(-tokenLifetime)},
 	} {
-		if _, err := q.isTicketUsed(t.Context(), &other); !errors.Is(err, errTicketInconclusive) {
+		if _, err := q.isTokenUsed(t.Context(), &other); !errors.Is(err, errTokenInconclusive) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -17,12 +17,12 @@ import (
 
 // idleWaiter is a consumer's position in the wait queue under idle/. The first idle consumer watches the
 // items, and each of the others watches its predecessor, so that a push wakes only one consumer.
-type waitingLine struct {
-	q       *Queue
-	node    string                      // the znode of the waiting consumer; "" if it does not wait
-	events  map[string]<-chan ops.Event // watches that have not fired yet, by path
-	wakeups int                         // consecutive wakeups that found no item
-	noGuard bool
+type idleWaiter struct {
+	q          *Queue
+	node       string                      // the znode of the waiting consumer; "" if it does not wait
+	events     map[string]<-chan ops.Event // watches that have not fired yet, by path
+	wakeups    int                         // consecutive wakeups that found no item
+	noWatchdog bool
 }
 
 // The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
@@ -38,20 +38,20 @@ const longestWait = time.Minute
 // wait blocks until an item may be available: the queue changes, or the duration after elapses (if it is not
 // 0). If wait had to set a watch, it returns immediately, because the caller must reread the queue first.
 // claimed indicates that there are claimed entries, which their consumers may return to the queue.
-func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duration) error {
+func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration) error {
 	if err := l.awaitTurn(ctx); err != nil {
 		return err
 	}
-	folders := []string{l.q.entries}
+	dirs := []string{l.q.entries}
 	if claimed {
-		folders = append(folders, l.q.taken)
+		dirs = append(dirs, l.q.taken)
 	}
 	armed := false
-	for _, folder := range folders {
-		if l.events[folder] != nil {
+	for _, dir := range dirs {
+		if l.events[dir] != nil {
 			continue
 		}
-		if err := l.watch(ctx, folder); err != nil {
+		if err := l.watch(ctx, dir); err != nil {
 			return err
 		}
 		armed = true
@@ -62,17 +62,17 @@ func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duratio
 	timer := time.NewTimer(min(cmp.Or(after, longestWait), longestWait))
 	defer timer.Stop()
 	var ev ops.Event
-	folder := l.q.entries
+	dir := l.q.entries
 	select {
 	case ev = <-l.events[l.q.entries]:
 	case ev = <-l.events[l.q.taken]:
-		folder = l.q.taken
+		dir = l.q.taken
 	case <-timer.C:
 		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
-	delete(l.events, folder)
+	delete(l.events, dir)
 	if ev.Err != nil { // the watch may also have ended with the context of an earlier call
 		return cmp.Or(context.Cause(ctx), l.q.c.Err())
 	}
@@ -85,15 +85,15 @@ func (l *waitingLine) wait(ctx context.Context, claimed bool, after time.Duratio
 	return nil
 }
 
-func (l *waitingLine) watch(ctx context.Context, folder string) error {
+func (l *idleWaiter) watch(ctx context.Context, dir string) error {
 	for {
 		var events <-chan ops.Event
 		err := l.q.retryRead(ctx, func() (err error) {
-			_, _, events, err = l.q.c.ChildrenW(ctx, folder)
+			_, _, events, err = l.q.c.ChildrenW(ctx, dir)
 			return err
 		})
 		if errors.Is(err, ops.ErrNoNode) {
-			if err = l.q.makeFolder(ctx, folder); err == nil {
+			if err = l.q.createParent(ctx, dir); err == nil {
 				continue
 			}
 		}
@@ -103,17 +103,17 @@ func (l *waitingLine) watch(ctx context.Context, folder string) error {
 		if l.events == nil {
 			l.events = make(map[string]<-chan ops.Event)
 		}
-		l.events[folder] = events
+		l.events[dir] = events
 		return nil
 	}
 }
 
 // awaitTurn creates the znode of the waiting consumer if it has none, and returns when it is the
 // first.
-func (l *waitingLine) awaitTurn(ctx context.Context) error {
+func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
-			if !l.noGuard {
+			if !l.noWatchdog {
 				_ = runner.Guard(l.q.c.Conn) // without a watchdog, killing this process blocks the next consumer until the session expires
 			}
 			node, err := l.q.register(ctx, recipelayout.QueueIdle)
@@ -124,7 +124,7 @@ func (l *waitingLine) awaitTurn(ctx context.Context) error {
 		}
 		names, err := l.q.list(ctx, ops.Parent(l.node))
 		if err == nil {
-			names, err = l.removeOthers(ctx, names)
+			names, err = l.removeDuplicates(ctx, names)
 		}
 		if err != nil {
 			return err
@@ -146,7 +146,7 @@ func (l *waitingLine) awaitTurn(ctx context.Context) error {
 // removeDuplicates deletes this consumer's duplicate znodes and returns the remaining names. A create request
 // from a lost connection may be applied in addition to its retry, and the consumer would then wait behind its
 // own znode.
-func (l *waitingLine) removeOthers(ctx context.Context, names []string) ([]string, error) {
+func (l *idleWaiter) removeDuplicates(ctx context.Context, names []string) ([]string, error) {
 	own := ops.Base(l.node)
 	guid := own[:len(own)-recipelayout.SequenceDigits]
 	var rest []string
@@ -161,7 +161,7 @@ func (l *waitingLine) removeOthers(ctx context.Context, names []string) ([]strin
 }
 
 // awaitDeletion blocks until the znode is deleted or changed.
-func (l *waitingLine) awaitDeletion(ctx context.Context, before string) error {
+func (l *idleWaiter) awaitDeletion(ctx context.Context, before string) error {
 	var events <-chan ops.Event
 	err := l.q.retryRead(ctx, func() (err error) {
 		_, _, events, err = l.q.c.GetW(ctx, before)
@@ -182,7 +182,7 @@ func (l *waitingLine) awaitDeletion(ctx context.Context, before string) error {
 }
 
 // leave deletes the consumer's znode, so that the next waiting consumer watches the queue.
-func (l *waitingLine) leave(ctx context.Context) error {
+func (l *idleWaiter) leave(ctx context.Context) error {
 	l.wakeups = 0
 	if l.node == "" {
 		return nil
@@ -195,17 +195,17 @@ func (l *waitingLine) leave(ctx context.Context) error {
 }
 
 // register creates an ephemeral sequential znode for this process under dir, a bookkeeping znode.
-func (q *Queue) register(ctx context.Context, folder string) (node string, err error) {
+func (q *Queue) register(ctx context.Context, dir string) (node string, err error) {
 	guid := strings.ToLower(rand.Text())
 	for {
 		err := q.retryRead(ctx, func() (err error) {
-			node, err = q.c.CreateProtected(ctx, q.sidePath(folder, guid+"-"), guid, []byte(q.who))
+			node, err = q.c.CreateProtected(ctx, q.metaPath(dir, guid+"-"), guid, []byte(q.clientName))
 			return err
 		})
 		if !errors.Is(err, ops.ErrNoNode) {
 			return node, err
 		}
-		if err := q.makeFolder(ctx, q.sidePath(folder)); err != nil {
+		if err := q.createParent(ctx, q.metaPath(dir)); err != nil {
 			return "", err
 		}
 	}

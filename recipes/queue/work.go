@@ -91,7 +91,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	}
 	cmd.IgnoreSignals = true
 	if o.ID != "" {
-		q = q.named(o.ID)
+		q = q.withClientName(o.ID)
 	}
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
 	if !cmd.NoGuard {
@@ -130,9 +130,9 @@ type worker struct {
 	slots  job.Slots
 	output *job.Output
 
-	health   *job.Health
-	failures failures
-	rests    int // number of backoffs since the worker started failing
+	health       *job.Health
+	failures     failures
+	backoffCount int // number of backoffs since the worker started failing
 
 	wg sync.WaitGroup
 }
@@ -144,7 +144,7 @@ const maxClaims = 16
 
 // work claims items whenever fewer than Jobs commands run.
 func (w *worker) work(ctx context.Context) error {
-	taking, stop := context.WithCancelCause(ctx)
+	claimCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	w.wg.Go(func() { // exits when claimCtx is done
 		select {
@@ -152,21 +152,23 @@ func (w *worker) work(ctx context.Context) error {
 			stop(errStopped)
 		case <-w.session.Done():
 			stop(context.Cause(w.session))
-		case <-taking.Done():
+		case <-claimCtx.Done():
 		}
 	})
 	w.wg.Go(func() { // exits when claimCtx is done
-		if err := job.WatchIdle(taking, w.q.c.Conn); err != nil {
+		if err := job.WatchIdle(claimCtx, w.q.c.Conn); err != nil {
 			w.lose(err)
 		}
 	})
 	if w.Halt {
-		w.wg.Go(func() { stop(w.awaitHalt(taking)) }) // exits when claimCtx is done
+		w.wg.Go(func() { stop(w.awaitHalt(claimCtx)) }) // exits when claimCtx is done
 	}
-	w.wg.Go(func() { w.health.Follow(taking, (&fateReader{q: w.q, failures: &w.failures}).fates, w.publishHealth) }) // exits when claimCtx is done
+	w.wg.Go(func() {
+		w.health.Follow(claimCtx, (&finalStateReader{q: w.q, failures: &w.failures}).finalStates, w.publishHealth)
+	}) // exits when claimCtx is done
 	k := w.q.NewConsumer()
 	k.leftToOthers = w.leftToOthers
-	k.line.noGuard = w.cmd.NoGuard
+	k.idle.noWatchdog = w.cmd.NoGuard
 	running := make(chan struct{}, w.Jobs)
 	freeSlots := func() int {
 		if w.health.IsFailing() { // a failing worker backs off before each item
@@ -178,17 +180,17 @@ func (w *worker) work(ctx context.Context) error {
 	for err == nil {
 		select {
 		case running <- struct{}{}:
-		case <-taking.Done():
-			err = context.Cause(taking)
+		case <-claimCtx.Done():
+			err = context.Cause(claimCtx)
 			continue
 		}
-		w.rest(taking)
+		w.backOff(claimCtx)
 		var items []*Item
-		if err = w.checkHalt(taking); err == nil {
-			items, err = k.nextItems(taking, w.Drain, freeSlots)
+		if err = w.checkHalt(claimCtx); err == nil {
+			items, err = k.nextItems(claimCtx, w.Drain, freeSlots)
 		}
-		if err != nil && taking.Err() != nil {
-			err = context.Cause(taking)
+		if err != nil && claimCtx.Err() != nil {
+			err = context.Cause(claimCtx)
 		}
 		for n, item := range items {
 			if n > 0 {
@@ -196,7 +198,7 @@ func (w *worker) work(ctx context.Context) error {
 			}
 			w.wg.Go(func() { // exits when the item has been processed
 				defer func() { <-running }()
-				if err := w.runLeased(ctx, taking, item); err != nil {
+				if err := w.runLeased(ctx, claimCtx, item); err != nil {
 					stop(err)
 				}
 			})
@@ -223,12 +225,12 @@ var errStopped = errors.New("told to stop")
 
 // runLeased calls run under a per-item lease, so that an idle worker sends no heartbeats. The item is
 // released if claimCtx is done before its command starts.
-func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
+func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 	held := lease.Keep(w.q.c.Conn, w.node, 0)
 	defer held.Stop()
-	err := held.Ready(taking)
+	err := held.Ready(claimCtx)
 	if err == nil {
-		err = w.run(ctx, taking, held, i)
+		err = w.run(ctx, claimCtx, held, i)
 	} else if w.q.c.Connected() {
 		_ = w.finishItem(i, "given back", i.Release) // finishItem logs a failure, and err stops the worker anyway
 	}
@@ -241,12 +243,12 @@ func (w *worker) runLeased(ctx, taking context.Context, i *Item) error {
 
 // run runs the command for an item, and then deletes the item or puts it back. An error means that
 // this worker cannot go on.
-func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) error {
+func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // do not count this claim as an attempt
-		return w.giveUp(i, "its last worker died, or lost its session")
+		return w.deadLetter(i, "its last worker died, or lost its session")
 	}
-	if w.sparesLastTry(ctx, i) {
+	if w.shouldSkipLastAttempt(ctx, i) {
 		return w.finishItem(i, "given back", i.Release)
 	}
 	line, err := i.IsLine(ctx)
@@ -256,11 +258,11 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
-	if taking.Err() != nil {
+	if claimCtx.Err() != nil {
 		return w.finishItem(i, "given back", i.Release)
 	}
 	slot, release := w.slots.Acquire()
-	r := job.Try{
+	r := job.Attempt{
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
 		Output: w.output, Label: i.Data,
@@ -278,7 +280,7 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 		if r.Ran {
 			r.Why = "the command says that it is bad data (" + r.Why + ")"
 		}
-		return w.giveUp(i, r.Why)
+		return w.deadLetter(i, r.Why)
 	case job.Failed:
 		return w.handleFailure(i, r.Why)
 	case job.LeaseLost:
@@ -303,13 +305,13 @@ func (w *worker) run(ctx, taking context.Context, held *lease.Lease, i *Item) er
 // handleFailure requeues an item after a failed attempt, or makes it a dead letter after the last attempt.
 func (w *worker) handleFailure(i *Item, why string) error {
 	if i.Try >= w.Tries {
-		return w.giveUp(i, why)
+		return w.deadLetter(i, why)
 	}
 	w.failures.add(i)
 	return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, w.retryDelay(i.Try)) })
 }
 
-func (w *worker) giveUp(i *Item, why string) error {
+func (w *worker) deadLetter(i *Item, why string) error {
 	w.notify("%s is given up after %d of %d tries: %s; %s", i.Name, i.Try, w.Tries, why, listDeadLetter.With(w.q.path))
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
@@ -338,7 +340,7 @@ func (w *worker) isOutage(err error) bool { return ops.Unanswered(err) || w.q.c.
 
 // retryDelay returns the pause before an item that was put back n times is tried again.
 func (w *worker) retryDelay(n int) time.Duration {
-	return job.Pauses{First: w.Pause, Longest: maxPause}.After(n)
+	return job.Backoff{First: w.Pause, Longest: maxPause}.After(n)
 }
 
 func (w *worker) notify(format string, args ...any) {

@@ -54,7 +54,7 @@ type Options struct {
 }
 
 // The initial and maximum delay of the exponential backoff between retries.
-const firstPause, lastPause = time.Second, time.Minute
+const firstPause, maxPause = time.Second, time.Minute
 
 // Run runs the command for each batch until there are no more, and returns the exit code of the last command
 // that failed, or 0. It fails with an error from batches, the error of a command that cannot start, or the
@@ -139,7 +139,7 @@ func (r *reaction) start(ctx context.Context, events []watch.Event) {
 	go func() {
 		defer close(done)
 		defer cancel(nil)
-		code, err := r.try(ctx, events)
+		code, err := r.runWithRetries(ctx, events)
 		if code != 0 {
 			r.code = code
 		}
@@ -164,8 +164,8 @@ func (r *reaction) stop() {
 	}
 }
 
-// try runs the command until it succeeds or there are no attempts left.
-func (r *reaction) try(ctx context.Context, events []watch.Event) (int, error) {
+// runWithRetries runs the command until it succeeds or there are no attempts left.
+func (r *reaction) runWithRetries(ctx context.Context, events []watch.Event) (int, error) {
 	pause := firstPause
 	for left := r.Retry; ; left-- {
 		o, err := runner.Run(ctx, r.Command(events), nil)
@@ -180,6 +180,6 @@ func (r *reaction) try(ctx context.Context, events []watch.Event) (int, error) {
 		if !await.Pause(ctx, pause) {
 			return o.Code, context.Cause(ctx)
 		}
-		pause = min(2*pause, lastPause)
+		pause = min(2*pause, maxPause)
 	}
 }

@@ -14,7 +14,7 @@ const maxDeleted = 10_000
 func (r *reaction) begin(events []watch.Event) []watch.Event {
 	next, isOnlyUnfinished := events, len(r.unfinished) == 0
 	if r.Carry && r.replaced != nil {
-		next, isOnlyUnfinished = joined(r.replaced, events), isSameSlice(r.replaced, r.unfinished)
+		next, isOnlyUnfinished = mergeEvents(r.replaced, events), isSameSlice(r.replaced, r.unfinished)
 	}
 	r.replaced = nil
 	if r.OnUnfinished == nil {
@@ -23,7 +23,7 @@ func (r *reaction) begin(events []watch.Event) []watch.Event {
 	if isOnlyUnfinished {
 		r.unfinished = next // share the slice to save memory: the first run has an event for every znode
 	} else {
-		r.unfinished = joined(r.unfinished, events)
+		r.unfinished = mergeEvents(r.unfinished, events)
 	}
 	r.OnUnfinished(r.unfinished)
 	return next
@@ -74,7 +74,7 @@ func uncovered(unfinished, events []watch.Event) []watch.Event {
 
 // mergeEvents merges the changes of two runs. The oldest deletions beyond maxDeleted are replaced by a Gap
 // event.
-func joined(older, newer []watch.Event) []watch.Event {
+func mergeEvents(older, newer []watch.Event) []watch.Event {
 	excess := -maxDeleted
 	for _, e := range older {
 		if e.Kind == watch.Deleted {

@@ -45,14 +45,14 @@ const defaultPath = "/bin:/usr/bin"
 
 // searchOwnPath looks for a program in the PATH that the command gets.
 func (c Command) searchOwnPath(name string) (string, error) {
-	folders := defaultPath
+	dirs := defaultPath
 	for _, v := range (&exec.Cmd{Env: c.Env}).Environ() {
 		if value, ok := strings.CutPrefix(v, "PATH="); ok {
-			folders = value
+			dirs = value
 		}
 	}
-	for _, folder := range filepath.SplitList(folders) {
-		if path, err := exec.LookPath(filepath.Join(folder, name)); err == nil && filepath.IsAbs(path) {
+	for _, dir := range filepath.SplitList(dirs) {
+		if path, err := exec.LookPath(filepath.Join(dir, name)); err == nil && filepath.IsAbs(path) {
 			return path, nil
 		}
 	}

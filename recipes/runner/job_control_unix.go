@@ -20,12 +20,12 @@ import (
 // recent requester gets the terminal.
 
 // terminalSharing tracks whether the job or a pipeline neighbour needs the terminal.
-type turns struct {
-	jobWants        bool          // the job made the latest request or started in the foreground
-	jobWaitsSince   time.Time     // set while the job is suspended until this program is in the foreground
-	neighbourWaits  bool          // a neighbour is suspended for the same reason
-	saidThatItWaits bool          // the user has been told that the job is waiting
-	continuedAt     time.Duration // watchdog.Now when the job's group was last sent SIGCONT
+type terminalSharing struct {
+	jobWants       bool          // the job made the latest request or started in the foreground
+	jobWaitsSince  time.Time     // set while the job is suspended until this program is in the foreground
+	neighbourWaits bool          // a neighbour is suspended for the same reason
+	waitReported   bool          // the user has been told that the job is waiting
+	continuedAt    time.Duration // watchdog.Now when the job's group was last sent SIGCONT
 }
 
 // leasedJobs counts the jobs that run under a lease. Suspending this program would lose their leases.
@@ -34,10 +34,10 @@ var leasedJobs atomic.Int32
 func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
 // handleObserved handles a signal that the job's process group received no later than at.
-func (r *run) handleWitnessed(s syscall.Signal, at time.Duration) {
+func (r *run) handleObserved(s syscall.Signal, at time.Duration) {
 	switch {
 	case s == syscall.SIGINT || s == syscall.SIGQUIT:
-		r.recordKey(s)
+		r.recordKeySignal(s)
 	case at < r.continuedAt: // the job has been resumed since
 	case s == syscall.SIGTSTP:
 		r.handleCtrlZ()
@@ -45,7 +45,7 @@ func (r *run) handleWitnessed(s syscall.Signal, at time.Duration) {
 		r.jobWants = true
 		r.serveJob()
 	default:
-		r.sayThatJobWaits()
+		r.reportJobWaiting()
 	}
 }
 
@@ -53,9 +53,9 @@ func (r *run) handleWitnessed(s syscall.Signal, at time.Duration) {
 // background, the job keeps waiting.
 func (r *run) serveJob() {
 	switch {
-	case r.firstEnded:
+	case r.mainExited:
 	case r.giveTerminal() || r.tty.owner() == r.commandGroup():
-		r.jobWaitsSince, r.saidThatItWaits = time.Time{}, false
+		r.jobWaitsSince, r.waitReported = time.Time{}, false
 		r.continueJob()
 	default:
 		if os.Getenv(EnvRun) != "" { // nested in another zooctl's job: request the terminal from that zooctl
@@ -64,21 +64,21 @@ func (r *run) serveJob() {
 		if r.jobWaitsSince.IsZero() {
 			r.jobWaitsSince = time.Now()
 		} else if time.Since(r.jobWaitsSince) >= slowPoll {
-			r.sayThatJobWaits()
+			r.reportJobWaiting()
 		}
 	}
 }
 
-func (r *run) sayThatJobWaits() {
-	if !r.saidThatItWaits {
-		r.saidThatItWaits = true
+func (r *run) reportJobWaiting() {
+	if !r.waitReported {
+		r.waitReported = true
 		r.message("the command is stopped: it wants the terminal, and this program runs in the background")
 	}
 }
 
 // serveNeighbour handles signal s, a terminal request from this program's process group.
 func (r *run) serveNeighbour(s syscall.Signal) {
-	if r.tty.yield(r.group, r.first) {
+	if r.tty.yield(r.group, r.mainPID) {
 		r.jobWants = false
 		continueOwnGroup()
 		return
@@ -121,7 +121,7 @@ func (r *run) handleCtrlZ() {
 		r.message("continued: a stopped command would delay all waiters")
 	case r.tty.isGiven(): // the shell waits for all of this program's group to stop
 		// An editor resets the terminal before it stops. A process that waits in vfork cannot stop at all.
-		for end := time.Now().Add(slowPoll); !isStopped(r.first) && time.Now().Before(end); {
+		for end := time.Now().Add(slowPoll); !isStopped(r.mainPID) && time.Now().Before(end); {
 			time.Sleep(time.Millisecond)
 		}
 		r.takeTerminalBack()
@@ -142,7 +142,7 @@ func (r *run) continueJob() {
 // signalGroup signals the command's process group directly, as a terminal does. Stop and continue signals
 // sent through the supervisor could be reordered with the user's next keypress.
 func (r *run) signalGroup(s syscall.Signal) {
-	if group := r.commandGroup(); group > 1 && !r.firstEnded {
+	if group := r.commandGroup(); group > 1 && !r.mainExited {
 		_ = syscall.Kill(-group, s) // it may have exited
 	}
 }
@@ -156,7 +156,7 @@ func (r *run) returnTerminal() {
 
 // lateStopWindow is how long after the job is resumed a wrapper such as su may still suspend itself because
 // it saw its child stop.
-const echoTime = time.Second
+const lateStopWindow = time.Second
 
 // nextTerminalCheck returns the time until maintainTerminal must be called. Checks are most frequent early
 // on, because commands change their process group at startup.
@@ -164,25 +164,25 @@ func (r *run) nextTerminalCheck(age time.Duration) time.Duration {
 	if r.continuedAt > 0 {
 		age = min(age, watchdog.Now()-r.continuedAt)
 	}
-	if r.neighbourWaits || (!r.firstEnded && (!r.jobWaitsSince.IsZero() || r.tty.isGiven() || r.wasJustContinued())) {
+	if r.neighbourWaits || (!r.mainExited && (!r.jobWaitsSince.IsZero() || r.tty.isGiven() || r.wasJustContinued())) {
 		return min(max(age/2, time.Millisecond), slowPoll)
 	}
 	return time.Hour
 }
 
 func (r *run) wasJustContinued() bool {
-	return r.continuedAt > 0 && watchdog.Now()-r.continuedAt < echoTime
+	return r.continuedAt > 0 && watchdog.Now()-r.continuedAt < lateStopWindow
 }
 
 // maintainTerminal polls for terminal changes that raise no signal. For example, bash's fg sends no SIGCONT
 // to a program that is already running.
 func (r *run) maintainTerminal() {
-	if r.neighbourWaits && r.tty.ours() {
+	if r.neighbourWaits && r.tty.inForeground() {
 		r.neighbourWaits = false
 		continueOwnGroup()
 	}
 	switch {
-	case r.firstEnded:
+	case r.mainExited:
 	case !r.jobWaitsSince.IsZero():
 		r.serveJob()
 	case r.tty.isGiven() && r.commandGroup() != r.group && r.tty.owner() == r.group:
@@ -190,39 +190,39 @@ func (r *run) maintainTerminal() {
 		// creates its own group, which can take the terminal. After setsid(1) that fails, and this program
 		// must forward the signals.
 		r.observe()
-		if r.tty.passOn(r.commandGroup()) {
+		if r.tty.setForeground(r.commandGroup()) {
 			r.continueJob()
 		} else {
 			r.takeTerminalBack()
 		}
 	case r.wasJustContinued() && !r.isPaused():
-		continueStopped(r.first, r.commandGroup())
+		continueStopped(r.mainPID, r.commandGroup())
 	}
 }
 
 // commandGroup returns the current process group of the job's main process.
 func (r *run) commandGroup() int {
-	if group, err := unix.Getpgid(r.first); err == nil && r.first > 0 {
+	if group, err := unix.Getpgid(r.mainPID); err == nil && r.mainPID > 0 {
 		return group
 	}
 	return r.group
 }
 
 func (r *run) giveTerminal() bool {
-	if r.firstEnded || !r.tty.give(r.commandGroup()) {
+	if r.mainExited || !r.tty.give(r.commandGroup()) {
 		return false
 	}
 	r.observe()
 	return true
 }
 
-func (r *run) takeTerminalBack() { r.tty.takeBack(r.group, r.first) }
+func (r *run) takeTerminalBack() { r.tty.takeBack(r.group, r.mainPID) }
 
 // leaveTerminal ends the job's use of the terminal. A neighbour may have asked for it at the last moment.
 func (r *run) leaveTerminal() {
 	shared := r.tty.isGiven() && !r.tty.givenAtStart
 	r.takeTerminalBack()
-	if (shared || r.neighbourWaits) && r.tty.ours() {
+	if (shared || r.neighbourWaits) && r.tty.inForeground() {
 		r.neighbourWaits = false
 		continueOwnGroup()
 	}

@@ -21,13 +21,13 @@ const (
 	killMargin = 100 * time.Millisecond
 	// holderHeadStart is how much earlier than the supervisor this program terminates a job. It goes first
 	// because it knows why the lease was lost.
-	holderFirst = 250 * time.Millisecond
-	minRenewal  = 20 * time.Millisecond
-	slowPoll    = 250 * time.Millisecond // polling interval for checks that delay no lock waiter
+	holderHeadStart = 250 * time.Millisecond
+	minRenewal      = 20 * time.Millisecond
+	slowPoll        = 250 * time.Millisecond // polling interval for checks that delay no lock waiter
 )
 
 // sessionLease is a lease that belongs to a ZooKeeper session, which a watchdog can close.
-type session interface {
+type sessionLease interface {
 	Lease
 	// Conn returns the session on which the lease depends.
 	Conn() *ops.Conn
@@ -84,7 +84,7 @@ func (r *run) leaseTimes() (times shutdown.Lease) {
 	times.Kill = max(now+time.Until(end)-killMargin, 1)
 	times.Term = times.Kill
 	if r.session != nil {
-		times.Term = max(min(times.Kill, times.Kill-r.session.Grace()+holderFirst), 1)
+		times.Term = max(min(times.Kill, times.Kill-r.session.Grace()+holderHeadStart), 1)
 	}
 	next := times.Term
 	if r.outcome.Lost {
@@ -131,13 +131,13 @@ func (r *run) isPaused() bool { return r.suspended && r.OnSuspend == SuspendStop
 // gone.
 func (r *run) recordEnd(at time.Duration) {
 	if end := r.deadline(); !end.IsZero() {
-		unseen := r.guard == nil && r.outcome.Lost && r.adoption.isBlind()
+		unseen := r.watchdog == nil && r.outcome.Lost && r.adoption.lacksProcfs()
 		r.outcome.Overdue = unseen || at > watchdog.Now()+time.Until(end)
 	}
 }
 
 // errSessionSuspect is the reason given when [SuspendTerm] terminates a command.
-var errDoubt = errors.New("no quorum of the servers has confirmed the session for half of its timeout or more")
+var errSessionSuspect = errors.New("no quorum of the servers has confirmed the session for half of its timeout or more")
 
 // setSuspended applies OnSuspend when the session has not been confirmed for too long, and undoes it when
 // the session is confirmed again.
@@ -157,15 +157,15 @@ func (r *run) setSuspended(suspended bool) {
 	case SuspendStop:
 		r.signal(syscall.SIGSTOP)
 	case SuspendTerm:
-		r.lose(errDoubt)
+		r.handleLeaseLoss(errSessionSuspect)
 	}
 }
 
 var errNoReason = errors.New("lost")
 
 // handleLeaseLoss terminates the job because the lease is lost.
-func (r *run) lose(why error) {
-	r.request(watchdog.Request{Kind: watchdog.End})
+func (r *run) handleLeaseLoss(why error) {
+	r.request(watchdog.Request{Kind: watchdog.Terminate})
 	if !r.outcome.Lost {
 		r.message("%v: stopping the command", cmp.Or(why, errNoReason))
 	}
@@ -198,5 +198,5 @@ func (r *run) notify(what string, why error) {
 	if why != nil {
 		e.Reason = why.Error()
 	}
-	r.speaker.say(func() { r.Notify(e) })
+	r.notifier.enqueue(func() { r.Notify(e) })
 }

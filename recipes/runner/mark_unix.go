@@ -15,7 +15,7 @@ import (
 const EnvRun = "ZOOCTL_RUN"
 
 // withJobMarker returns env with a new marker in EnvRun, and that variable as NAME=VALUE.
-func marked(env []string) (with []string, variable string) {
+func withJobMarker(env []string) (with []string, variable string) {
 	if env == nil {
 		env = os.Environ()
 	}

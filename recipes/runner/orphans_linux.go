@@ -33,8 +33,8 @@ type adoption struct {
 	known map[int]time.Duration
 
 	// These are protected by adoptions.mu.
-	unguarded bool
-	group     int
+	noWatchdog bool
+	group      int
 }
 
 // adoptOrphans makes this program the parent of its orphaned descendants until end is called. That lets it
@@ -68,12 +68,12 @@ func (a *adoption) end() {
 func (a *adoption) begin(group int) {
 	adoptions.mu.Lock()
 	defer adoptions.mu.Unlock()
-	a.unguarded, a.group = true, group
+	a.noWatchdog, a.group = true, group
 }
 
 // lacksProcfs reports whether /proc is unusable. In that case only the process group of a job without a
 // watchdog can be observed.
-func (*adoption) isBlind() bool {
+func (*adoption) lacksProcfs() bool {
 	self, _ := watchdog.Inspect(os.Getpid())
 	return self.State == 0
 }
@@ -94,7 +94,7 @@ func (a *adoption) children() []int {
 	commands.forking.Unlock()
 	adoptions.mu.Lock()
 	group := a.group
-	alone := !slices.ContainsFunc(adoptions.all, func(other *adoption) bool { return other != a && other.unguarded })
+	alone := !slices.ContainsFunc(adoptions.all, func(other *adoption) bool { return other != a && other.noWatchdog })
 	adoptions.mu.Unlock()
 	return slices.DeleteFunc(children, func(pid int) bool {
 		p, exists := watchdog.Inspect(pid)

@@ -9,7 +9,7 @@ func adoptOrphans(string) *adoption { return nil }
 func (*adoption) begin(int)         {}
 func (*adoption) end()              {}
 func (*adoption) children() []int   { return nil }
-func (*adoption) isBlind() bool     { return false }
+func (*adoption) lacksProcfs() bool { return false }
 
 func awaitDeath(int) {}
 
@@ -17,6 +17,6 @@ func startChild(start func() (pid int, err error)) (int, error) { return start()
 func forgetChild(int)                                           {}
 
 // hasLowProcessLimit returns false: only Linux counts threads against the process limit.
-func hasFewProcesses() bool { return false }
+func hasLowProcessLimit() bool { return false }
 
 func hasRoomFor(int) bool { return true }

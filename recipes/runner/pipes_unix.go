@@ -69,8 +69,8 @@ func (p *pipes) reader(r io.Reader) (*os.File, error) {
 	if r == nil {
 		return p.null(os.O_RDONLY)
 	}
-	if item, ok := r.(*bytes.Reader); ok && item.Len() <= leastPipeSize {
-		return p.filled(*item)
+	if item, ok := r.(*bytes.Reader); ok && item.Len() <= minPipeSize {
+		return p.prefilled(*item)
 	}
 	theirs, ours, err := os.Pipe()
 	if err != nil {
@@ -82,11 +82,11 @@ func (p *pipes) reader(r io.Reader) (*os.File, error) {
 }
 
 // minPipeSize is the number of bytes that any pipe can buffer.
-const leastPipeSize = 512
+const minPipeSize = 512
 
 // prefilled returns a pipe that already holds a short input, which saves a goroutine and a dozen system
 // calls. It reads from a copy of the reader so that a failed start can be retried.
-func (p *pipes) filled(input bytes.Reader) (*os.File, error) {
+func (p *pipes) prefilled(input bytes.Reader) (*os.File, error) {
 	ends, err := watchdog.NewPipe()
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ func lowProcessLimit() (limit int, isLow bool) {
 	return int(set.Cur), true
 }
 
-func hasFewProcesses() bool {
+func hasLowProcessLimit() bool {
 	_, isLow := lowProcessLimit()
 	return isLow
 }

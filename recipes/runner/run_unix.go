@@ -37,8 +37,8 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 		defer func() { onEnd(r.wasInterrupted, err) }()
 	}
 	err = r.execute(ctx, path)
-	r.speaker.finish()
-	if r.guardKilled {
+	r.notifier.finish()
+	if r.watchdogKilled {
 		if r.OnGuardKilled != nil {
 			awaitOtherOrphans()
 			r.OnGuardKilled()
@@ -52,36 +52,36 @@ func Run(ctx context.Context, c Command, lease Lease) (Outcome, error) {
 // supervisor manages the processes. Only Run's goroutine uses it.
 type run struct {
 	Command
-	speaker speaker
-	pipes   pipes
-	outcome Outcome
+	notifier notifier
+	pipes    pipes
+	outcome  Outcome
 
-	supervisor   supervisor
-	guard        *guardProcess // the supervisor, if that is a watchdog
-	pool         *guardPool
-	adoption     *adoption
-	requested    time.Time // when the watchdog was asked to start the job
-	first, group int       // the command's PID and initial process group
-	firstEnded   bool
-	childless    bool // the watchdog has no children left after the job
-	guardKilled  bool
+	supervisor     supervisor
+	watchdog       *watchdogProcess // the supervisor, if that is a watchdog
+	pool           *watchdogPool
+	adoption       *adoption
+	requested      time.Time // when the watchdog was asked to start the job
+	mainPID, group int       // the command's PID and initial process group
+	mainExited     bool
+	childless      bool // the watchdog has no children left after the job
+	watchdogKilled bool
 
 	lease     Lease
-	session   session   // the lease, if it belongs to a session
-	renewAt   time.Time // when to send the supervisor new lease deadlines
-	suspended bool      // no quorum of the servers confirms the lease
+	session   sessionLease // the lease, if it belongs to a session
+	renewAt   time.Time    // when to send the supervisor new lease deadlines
+	suspended bool         // no quorum of the servers confirms the lease
 
 	signals        chan os.Signal
 	forwarded      map[syscall.Signal]bool
 	wasInterrupted bool
 
 	tty *terminal
-	turns
-	witnesses
+	terminalSharing
+	sentinels
 }
 
 func (r *run) execute(ctx context.Context, path string) error {
-	if r.session, _ = r.lease.(session); r.session != nil {
+	if r.session, _ = r.lease.(sessionLease); r.session != nil {
 		r.session.SetGrace(r.Grace)
 	}
 	if r.lease != nil {
@@ -96,19 +96,19 @@ func (r *run) execute(ctx context.Context, path string) error {
 		return err
 	}
 	var mark string
-	r.Env, mark = marked(r.Env)
-	defer r.releaseGuard() // last, so that daemons are not adopted by this program
+	r.Env, mark = withJobMarker(r.Env)
+	defer r.releaseWatchdog() // last, so that daemons are not adopted by this program
 	r.adoption = adoptOrphans(mark)
 	defer r.adoption.end()
 	r.notify(EventAcquired, nil)
 	r.tty = openTerminal()
 	defer r.tty.close()
 	defer r.leaveTerminal()
-	defer r.finishOwnWitness()
+	defer r.finishOwnSentinel()
 	if err := r.start(path); err != nil {
 		return err
 	}
-	r.planWitness()
+	r.scheduleSentinel()
 	defer r.pipes.finish()
 	return r.watch(ctx)
 }
@@ -120,7 +120,7 @@ func (r *run) mayStart(ctx context.Context) error {
 		return context.Cause(ctx)
 	}
 	for range len(r.signals) {
-		if s, ok := (<-r.signals).(syscall.Signal); ok && shutdown.AsksToEnd(s) {
+		if s, ok := (<-r.signals).(syscall.Signal); ok && shutdown.IsTermination(s) {
 			return &SignalError{s}
 		}
 	}
@@ -128,7 +128,7 @@ func (r *run) mayStart(ctx context.Context) error {
 }
 
 // watchdogWakeInterval limits how long a watchdog can stay suspended.
-const wakeGuardEvery = 2 * time.Second
+const watchdogWakeInterval = 2 * time.Second
 
 // watch handles events until the job is over. If ctx was cancelled, it returns the cause.
 func (r *run) watch(ctx context.Context) (cause error) {
@@ -141,11 +141,11 @@ func (r *run) watch(ctx context.Context) (cause error) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for over := false; !over; {
-		timer.Reset(min(wakeGuardEvery, r.nextLeaseCheck(), r.nextWitnessCheck(), r.nextTerminalCheck(time.Since(began))))
+		timer.Reset(min(watchdogWakeInterval, r.nextLeaseCheck(), r.nextSentinelCheck(), r.nextTerminalCheck(time.Since(began))))
 		select {
 		case report, alive := <-r.supervisor.reports():
 			if !alive {
-				r.endOrphans()
+				r.terminateOrphans()
 				continue
 			}
 			over = r.handle(report)
@@ -159,17 +159,17 @@ func (r *run) watch(ctx context.Context) (cause error) {
 			}
 		case <-lost:
 			lost = nil
-			r.lose(r.lease.Err())
+			r.handleLeaseLoss(r.lease.Err())
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
 			r.forwardPending() // the job may already have received one of these signals
-			r.request(watchdog.Request{Kind: watchdog.End})
+			r.request(watchdog.Request{Kind: watchdog.Terminate})
 		case <-timer.C:
-			if r.guard != nil {
-				r.guard.wake()
+			if r.watchdog != nil {
+				r.watchdog.wake()
 			}
 			r.maintainLease()
-			r.maintainWitness()
+			r.maintainSentinel()
 			r.maintainTerminal()
 		}
 	}
@@ -186,16 +186,16 @@ func (r *run) request(req watchdog.Request) { _ = r.supervisor.send(req) }
 
 func (r *run) handle(report watchdog.Report) (over bool) {
 	switch report.Kind {
-	case watchdog.Witnessed:
-		r.handleWitnessed(report.Signal, report.At)
-	case watchdog.Changed:
+	case watchdog.SignalObserved:
+		r.handleObserved(report.Signal, report.At)
+	case watchdog.MainExited:
 		r.recordStatus(report.Status)
 		r.leaveTerminal() // Ctrl-C must reach this program while it waits for the rest
 	case watchdog.Decided:
-		r.explain(report.Notice, list(report.Names))
+		r.explain(report.Notice, joinNames(report.Names))
 	case watchdog.Unsignalled:
 		r.outcome.Unsignalled = true
-		r.warn("%s", runAsOwner.With(list(report.Names)))
+		r.warn("%s", runAsOwner.With(joinNames(report.Names)))
 	case watchdog.Over:
 		r.recordStatus(report.Status)
 		r.recordEnd(report.At)
@@ -207,13 +207,13 @@ func (r *run) handle(report watchdog.Report) (over bool) {
 
 func (r *run) explain(notice shutdown.Notice, processes string) {
 	switch notice {
-	case shutdown.LeaseRanOut:
-		r.lose(ErrUnconfirmed)
+	case shutdown.LeaseExpired:
+		r.handleLeaseLoss(ErrUnconfirmed)
 	case shutdown.Interrupted:
 		r.interrupt(syscall.SIGHUP)
 	case shutdown.KilledOnRequest:
 		r.message("second signal: killing the command")
-	case shutdown.EndingLeftovers:
+	case shutdown.TerminatingLeftovers:
 		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:
 		r.message("the command has exited; waiting for its remaining processes: %s", processes)
@@ -224,21 +224,21 @@ func (r *run) explain(notice shutdown.Notice, processes string) {
 
 // recordStatus records the exit status of the main process.
 func (r *run) recordStatus(status syscall.WaitStatus) {
-	if r.firstEnded {
+	if r.mainExited {
 		return
 	}
-	r.firstEnded = true
+	r.mainExited = true
 	o := &r.outcome
 	if o.Code = status.ExitStatus(); status.Signaled() {
 		o.Signal = status.Signal()
 		o.Code = 128 + int(o.Signal)
 	}
-	r.recordKeys()
-	r.passKeyOn()
+	r.recordKeyOutcome()
+	r.propagateKeySignal()
 }
 
-// list returns the names of processes for a message.
-func list(names []string) string {
+// joinNames returns the names of processes for a message.
+func joinNames(names []string) string {
 	const most = 5
 	if len(names) > most {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
@@ -252,6 +252,6 @@ func (r *run) warn(format string, args ...any) { r.say(r.OnWarning, format, args
 
 func (r *run) say(to func(string), format string, args []any) {
 	if to != nil {
-		r.speaker.say(func() { to(fmt.Sprintf(format, args...)) })
+		r.notifier.enqueue(func() { to(fmt.Sprintf(format, args...)) })
 	}
 }

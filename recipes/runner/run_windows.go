@@ -136,7 +136,7 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 }
 
 // killedExitCode is the exit code of a job that Run killed, as for SIGKILL on Unix.
-const killed = 128 + int(syscall.SIGKILL)
+const killedExitCode = 128 + int(syscall.SIGKILL)
 
 // leftoverPause is the interval at which Run checks whether the last process of a job has ended.
 const leftoverPause = 10 * time.Millisecond
@@ -148,27 +148,27 @@ func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 		defer close(exited)
 		_ = first.WithHandle(func(h uintptr) { _, _ = windows.WaitForSingleObject(windows.Handle(h), windows.INFINITE) })
 	}()
-	var check, patience <-chan time.Time
+	var check, graceExpired <-chan time.Time
 	for done, firstEnded := ctx.Done(), exited; ; {
 		select {
 		case <-firstEnded:
 			firstEnded, check = nil, time.Tick(leftoverPause)
 			if r.Survivors == SurvivorsLeave && cause == nil && !r.wasInterrupted {
-				r.job.Spare()
+				r.job.DisableKillOnClose()
 				return nil
 			}
 			if r.Survivors != SurvivorsWait || r.wasInterrupted {
-				patience = time.After(r.Leftovers)
+				graceExpired = time.After(r.Leftovers)
 			}
 		case <-check:
-		case <-patience:
+		case <-graceExpired:
 			if r.OnWarning != nil {
 				r.OnWarning("the command has exited; terminating its remaining processes")
 			}
-			r.job.Kill(killed)
+			r.job.Kill(killedExitCode)
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
-			r.job.Kill(killed)
+			r.job.Kill(killedExitCode)
 		case s := <-r.signals:
 			r.interrupt(s)
 		}
@@ -184,7 +184,7 @@ func (r *run) interrupt(s os.Signal) {
 		if r.OnMessage != nil {
 			r.OnMessage("second signal: killing the command")
 		}
-		r.job.Kill(killed)
+		r.job.Kill(killedExitCode)
 	}
 	r.wasInterrupted = true
 	if number, ok := s.(syscall.Signal); ok && r.Interrupted != nil {

@@ -60,7 +60,7 @@ func (r *run) forward(s syscall.Signal) {
 	}
 	r.signal(s)
 	r.forwarded[s] = true
-	if shutdown.AsksToEnd(s) && (s != syscall.SIGHUP || r.firstEnded) { // for SIGHUP, the supervisor decides whether it only caused a reload
+	if shutdown.IsTermination(s) && (s != syscall.SIGHUP || r.mainExited) { // for SIGHUP, the supervisor decides whether it only caused a reload
 		r.interrupt(s)
 	}
 }

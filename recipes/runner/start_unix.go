@@ -52,35 +52,35 @@ func (r *run) rules() shutdown.Rules {
 }
 
 // errNoWatchdog marks a failure of the watchdog rather than of the command.
-var errNoGuard = errors.New("no watchdog")
+var errNoWatchdog = errors.New("no watchdog")
 
-var warnOfNoGuard sync.Once
+var warnNoWatchdog sync.Once
 
 // launch starts a job under a watchdog, or directly if the watchdog fails.
 func (r *run) launch(job watchdog.Job) error {
 	if r.NoGuard {
-		return r.launchHere(job)
+		return r.launchDirectly(job)
 	}
-	err := r.launchGuarded(job)
-	if errors.Is(err, errNoGuard) { // an idle watchdog may just have been killed
-		err = r.launchGuarded(job)
+	err := r.launchWithWatchdog(job)
+	if errors.Is(err, errNoWatchdog) { // an idle watchdog may just have been killed
+		err = r.launchWithWatchdog(job)
 	}
 	if r.IgnoreSignals && r.session != nil && isAtProcessLimit(err) {
 		if leasedJobs.Load() > 1 { // prefer fewer jobs with a watchdog to more jobs without
 			return syscall.EAGAIN
 		}
-		giveUpGuards(r.session.Conn())
-		err = fmt.Errorf("%w: %w", errNoGuard, errNoRoom)
+		disableWatchdogs(r.session.Conn())
+		err = fmt.Errorf("%w: %w", errNoWatchdog, errNoRoom)
 	}
-	if !errors.Is(err, errNoGuard) {
+	if !errors.Is(err, errNoWatchdog) {
 		return err
 	}
 	if r.session != nil {
-		warnOfNoGuard.Do(func() {
+		warnNoWatchdog.Do(func() {
 			r.message("%v; if this program is killed, waiters must wait until its session expires", err)
 		})
 	}
-	return r.launchHere(job)
+	return r.launchDirectly(job)
 }
 
 var errNoRoom = errors.New("the limit of processes leaves no room for it")
@@ -88,67 +88,67 @@ var errNoRoom = errors.New("the limit of processes leaves no room for it")
 // isAtProcessLimit reports whether the process limit kept a job from starting. A watchdog that cannot create
 // a thread exits without reporting why.
 func isAtProcessLimit(err error) bool {
-	return errors.Is(err, syscall.EAGAIN) || (errors.Is(err, errNoGuard) && hasFewProcesses())
+	return errors.Is(err, syscall.EAGAIN) || (errors.Is(err, errNoWatchdog) && hasLowProcessLimit())
 }
 
 // launchMu serializes job starts under a low process limit, so that each start sees how much room remains.
-var launching sync.Mutex
+var launchMu sync.Mutex
 
-func (r *run) launchGuarded(job watchdog.Job) error {
-	if hasFewProcesses() {
-		launching.Lock()
-		defer launching.Unlock()
+func (r *run) launchWithWatchdog(job watchdog.Job) error {
+	if hasLowProcessLimit() {
+		launchMu.Lock()
+		defer launchMu.Unlock()
 	}
-	return r.launchInGuard(job)
+	return r.requestStart(job)
 }
 
-func (r *run) launchInGuard(job watchdog.Job) error {
+func (r *run) requestStart(job watchdog.Job) error {
 	var conn *ops.Conn
 	if r.session != nil {
 		conn = r.session.Conn()
 	}
-	pool, g, err := borrowGuard(conn, r.IgnoreSignals)
+	pool, g, err := borrowWatchdog(conn, r.IgnoreSignals)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errNoGuard, err)
+		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
 	r.requested = time.Now()
 	if err := g.send(watchdog.Request{Kind: watchdog.Start, Job: job, Lease: r.leaseTimes()}); err != nil {
 		pool.discard(g)
-		return fmt.Errorf("%w: %w", errNoGuard, err)
+		return fmt.Errorf("%w: %w", errNoWatchdog, err)
 	}
 	report, alive := g.awaitReport()
 	switch {
 	case !alive && g.missedRequest():
 		pool.discard(g)
-		return fmt.Errorf("%w: %w", errNoGuard, g.lastErr)
+		return fmt.Errorf("%w: %w", errNoWatchdog, g.lastErr)
 	case alive && report.Kind == watchdog.Unfit:
 		pool.giveBackUnfit(g)
-		return fmt.Errorf("%w: %w", errNoGuard, report.Errno)
+		return fmt.Errorf("%w: %w", errNoWatchdog, report.Errno)
 	case alive && report.Kind == watchdog.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
 		g.stop()
 		if pool.giveBack(nil); pool.hasIdle() { // idle slots take processes too
-			return r.launchInGuard(job)
+			return r.requestStart(job)
 		}
 		return report.Errno
 	case alive && report.Kind == watchdog.Failed:
 		pool.giveBack(g)
 		return report.Errno
 	}
-	g.keeper = report.Keeper
-	r.supervisor, r.pool, r.guard = g, pool, g // if it was killed meanwhile, watch finds that out
-	r.first, r.group = report.First, report.Group
+	g.subreaperPID = report.Keeper
+	r.supervisor, r.pool, r.watchdog = g, pool, g // if it was killed meanwhile, watch finds that out
+	r.mainPID, r.group = report.First, report.Group
 	return nil
 }
 
-func (r *run) launchHere(job watchdog.Job) (err error) {
+func (r *run) launchDirectly(job watchdog.Job) (err error) {
 	if r.tty != nil {
 		stops.mu.Lock()
 		defer stops.mu.Unlock()
 	}
 	r.adoption.begin(0)
 	lease := r.leaseTimes()
-	r.first, err = startChild(func() (int, error) {
-		r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) {
+	r.mainPID, err = startChild(func() (int, error) {
+		r.supervisor = superviseInProcess(r.adoption, func(s *watchdog.Supervisor) {
 			runtime.LockOSThread() // keep the forking thread alive; see Supervisor.Run
 			defer runtime.UnlockOSThread()
 			s.Run(job, lease)
@@ -160,16 +160,16 @@ func (r *run) launchHere(job watchdog.Job) (err error) {
 		r.adoption.begin(report.First)
 		return report.First, nil
 	})
-	r.group = r.first
+	r.group = r.mainPID
 	return err
 }
 
 // orphanedJobs counts the jobs that this program must terminate itself because their watchdog was killed.
-var endingOrphans atomic.Int32
+var orphanedJobs atomic.Int32
 
 // awaitOtherOrphans returns when this program may die without leaving a job behind.
 func awaitOtherOrphans() {
-	for endingOrphans.Load() > 0 {
+	for orphanedJobs.Load() > 0 {
 		time.Sleep(minRenewal)
 	}
 }
@@ -177,31 +177,31 @@ func awaitOtherOrphans() {
 // terminateOrphans terminates a job whose watchdog was killed. The watchdog is the job's parent, so the
 // signal may have been meant for this program. Also, nothing would terminate the job if this program were
 // killed next.
-func (r *run) endOrphans() {
-	r.guardKilled = true
+func (r *run) terminateOrphans() {
+	r.watchdogKilled = true
 	r.pool.addOrphaned(1)
-	endingOrphans.Add(1)
-	r.guard.stop()
-	r.guard = nil
+	orphanedJobs.Add(1)
+	r.watchdog.stop()
+	r.watchdog = nil
 	r.warn("%v: stopping the command", ErrGuardKilled)
 	r.adoption.begin(r.group)
 	group, requested, rules, lease := r.group, r.requested, r.rules(), r.leaseTimes()
-	r.supervisor = superviseHere(r.adoption, func(s *watchdog.Supervisor) { s.EndOrphans(group, requested, rules, lease) })
+	r.supervisor = superviseInProcess(r.adoption, func(s *watchdog.Supervisor) { s.TerminateOrphans(group, requested, rules, lease) })
 }
 
 // releaseWatchdog frees the watchdog for the next job. If it still has daemons as children, it is stopped
 // instead, because they would count as part of the next job.
-func (r *run) releaseGuard() {
+func (r *run) releaseWatchdog() {
 	switch {
-	case r.guardKilled:
+	case r.watchdogKilled:
 		r.pool.addOrphaned(-1)
-		r.pool.replaceGuard()
-		endingOrphans.Add(-1)
-	case r.guard == nil:
-		forgetChild(r.first)
+		r.pool.replaceWatchdog()
+		orphanedJobs.Add(-1)
+	case r.watchdog == nil:
+		forgetChild(r.mainPID)
 	case r.childless:
-		r.pool.giveBack(r.guard)
+		r.pool.giveBack(r.watchdog)
 	default:
-		r.pool.discard(r.guard)
+		r.pool.discard(r.watchdog)
 	}
 }

@@ -27,7 +27,7 @@ func restoreDefault(syscall.Signal) {}
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
 // These functions do nothing because they need Linux's /proc.
-func isStopped(int) bool                         { return false }
-func continueStopped(_, _ int)                   {}
-func stoppedWitnessForks(int) []watchdog.Process { return nil }
-func hasDescendantIn(_, _ int) bool              { return false }
+func isStopped(int) bool                          { return false }
+func continueStopped(_, _ int)                    {}
+func stoppedSentinelForks(int) []watchdog.Process { return nil }
+func hasDescendantIn(_, _ int) bool               { return false }

@@ -55,9 +55,9 @@ func continueStopped(first, group int) {
 
 // stoppedSentinelForks returns a watchdog's signal sentinels that were stopped between fork and exec. A
 // subreaper is also a fork without exec, but it leads its process group.
-func stoppedWitnessForks(guardPID int) (forks []watchdog.Process) {
-	for _, pid := range watchdog.Children(guardPID) {
-		if p, _ := watchdog.Inspect(pid); p.State == 'T' && p.Group != pid && watchdog.IsGuard(p) {
+func stoppedSentinelForks(watchdogPID int) (forks []watchdog.Process) {
+	for _, pid := range watchdog.Children(watchdogPID) {
+		if p, _ := watchdog.Inspect(pid); p.State == 'T' && p.Group != pid && watchdog.IsWatchdog(p) {
 			forks = append(forks, p)
 		}
 	}

@@ -47,7 +47,7 @@ func listenForStops(c chan os.Signal) (stop func()) {
 }
 
 // withSIGTTOUIgnored calls f, which can then change the terminal from the background.
-func evenInBackground(f func()) {
+func withSIGTTOUIgnored(f func()) {
 	stops.mu.Lock()
 	defer stops.mu.Unlock()
 	signal.Ignore(syscall.SIGTTOU)

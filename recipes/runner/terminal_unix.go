@@ -51,7 +51,7 @@ func (t *terminal) readModes() *unix.Termios {
 // this program to be in the foreground, and the command's stdin and stdout to be the terminal. In a pipeline
 // other programs may need the terminal, so the command gets it only when it tries to use it.
 func (t *terminal) addIfForeground(files []*os.File, stdin, stdout any) []*os.File {
-	if t == nil || !t.ours() || !atTerminal(stdin) || !atTerminal(stdout) {
+	if t == nil || !t.inForeground() || !atTerminal(stdin) || !atTerminal(stdout) {
 		return files
 	}
 	t.given, t.givenAtStart, t.modes = true, true, t.readModes()
@@ -94,19 +94,19 @@ func (t *terminal) owner() int {
 	return group
 }
 
-// ours reports whether this program is in the foreground.
-func (t *terminal) ours() bool { return t.owner() == unix.Getpgrp() }
+// inForeground reports whether this program is in the foreground.
+func (t *terminal) inForeground() bool { return t.owner() == unix.Getpgrp() }
 
 // give makes group the foreground group if this program is in the foreground, and reports whether it
 // did.
 func (t *terminal) give(group int) bool {
-	if t == nil || !t.ours() {
+	if t == nil || !t.inForeground() {
 		return false
 	}
 	if t.modes == nil {
 		t.modes = t.readModes()
 	}
-	if !t.passOn(group) {
+	if !t.setForeground(group) {
 		return false
 	}
 	t.given = true
@@ -124,8 +124,8 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	if !slices.Contains(jobGroups, owner) && owner != 0 && syscall.Kill(-owner, 0) != syscall.ESRCH {
 		return
 	}
-	if t.passOn(unix.Getpgrp()) && t.modes != nil && !t.yielded {
-		evenInBackground(func() {
+	if t.setForeground(unix.Getpgrp()) && t.modes != nil && !t.yielded {
+		withSIGTTOUIgnored(func() {
 			_ = unix.IoctlSetTermios(int(t.file.Fd()), setModes, t.modes) // if this fails, the user can reset the terminal
 		})
 	}
@@ -136,15 +136,15 @@ func (t *terminal) takeBack(jobGroups ...int) {
 // descendant's group, as with a nested zooctl, but never from the calling shell.
 func (t *terminal) yield(group, first int) bool {
 	owner := t.owner()
-	if t.given && (owner == group || owner == first || hasDescendantIn(first, owner)) && t.passOn(unix.Getpgrp()) {
+	if t.given && (owner == group || owner == first || hasDescendantIn(first, owner)) && t.setForeground(unix.Getpgrp()) {
 		t.given, t.yielded = false, true
 	}
-	return t.ours()
+	return t.inForeground()
 }
 
 // setForeground makes group the foreground group. It returns false if group is not in the terminal's session.
-func (t *terminal) passOn(group int) (ok bool) {
-	evenInBackground(func() { ok = t.set(group) == nil })
+func (t *terminal) setForeground(group int) (ok bool) {
+	withSIGTTOUIgnored(func() { ok = t.set(group) == nil })
 	return ok
 }
 
@@ -152,7 +152,7 @@ func (t *terminal) passOn(group int) (ok bool) {
 // a message from the background raises SIGTTOU, and the write would be retried forever.
 func (t *terminal) letOwnWritePass(s syscall.Signal) {
 	if modes := t.readModes(); s == syscall.SIGTTOU && modes != nil && modes.Lflag&unix.TOSTOP != 0 {
-		evenInBackground(func() { time.Sleep(time.Millisecond) })
+		withSIGTTOUIgnored(func() { time.Sleep(time.Millisecond) })
 	}
 }
 

@@ -20,7 +20,7 @@ const envKey = "ZOOCTL_KEY"
 func Command(c runner.Command) func(ctx context.Context, key string, lock *recipes.Held) {
 	onMessage := callback.Or(c.OnMessage, c.Tell) //nolint:staticcheck // callers may still set it
 	return func(ctx context.Context, key string, lock *recipes.Held) {
-		r := job.Try{
+		r := job.Attempt{
 			Command: c, Lease: lock, Env: []string{envKey + "=" + key},
 			Lock: job.Lock{Path: lock.Path(), Node: lock.Node(), Fence: lock.Fence()}, FenceNodes: []string{lock.Node()},
 		}.Run(ctx)

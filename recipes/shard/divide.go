@@ -35,9 +35,9 @@ func Divide(keys, members []string) map[string]string {
 	slices.SortFunc(pairs, func(a, b pair) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member))
 	})
-	load, most := make(map[string]int, len(members)), maxKeys(len(keys), len(members))
+	load, maxLoad := make(map[string]int, len(members)), maxKeys(len(keys), len(members))
 	for _, p := range pairs {
-		if _, placed := owner[p.key]; !placed && load[p.member] < most {
+		if _, placed := owner[p.key]; !placed && load[p.member] < maxLoad {
 			owner[p.key] = p.member
 			load[p.member]++
 		}

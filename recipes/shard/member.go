@@ -48,11 +48,11 @@ type profile struct {
 type member struct {
 	Options
 
-	c     *ops.Conn
-	path  string
-	keys  []string
-	name  string // name of the member's znode
-	about profile
+	c       *ops.Conn
+	path    string
+	keys    []string
+	name    string // name of the member's znode
+	profile profile
 
 	wg   sync.WaitGroup
 	stop map[string]context.CancelFunc // stops the work on each key that this member owns
@@ -75,7 +75,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	m := &member{Options: opts, c: c, path: path, keys: slices.Compact(slices.Sorted(slices.Values(keys))), stop: make(map[string]context.CancelFunc)}
 	sum := sha256.Sum256([]byte(strings.Join(m.keys, "\x00")))
-	m.about.Keys = hex.EncodeToString(sum[:8])
+	m.profile.Keys = hex.EncodeToString(sum[:8])
 	if m.name = opts.Name; m.name == "" {
 		host, _ := os.Hostname() // "" if unknown
 		m.name = fmt.Sprintf("%s:%d", host, os.Getpid())
@@ -96,9 +96,9 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	if ctx.Err() == nil && !errors.Is(err, recipes.ErrBadData) {
 		return context.Cause(work)
 	}
-	over, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.SessionTimeout())
+	cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.SessionTimeout())
 	defer cancel()
-	_ = c.DeleteSurely(over, node) // on failure, session expiry deletes the znode
+	_ = c.DeleteSurely(cleanupCtx, node) // on failure, session expiry deletes the znode
 	if ctx.Err() == nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func membersPath(path string) string { return ops.Join(path, recipelayout.ShardM
 // register creates the znode of the member. If the name is in use, register waits until that znode is deleted,
 // so that a restarted member gets the same keys again.
 func (m *member) register(ctx context.Context, node string) error {
-	about, err := json.Marshal(m.about)
+	about, err := json.Marshal(m.profile)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (m *member) register(ctx context.Context, node string) error {
 		}
 		_, stat, change, err := m.c.GetW(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) {
-			return false, deleted(), nil
+			return false, deletedEvent(), nil
 		}
 		own := stat.EphemeralOwner == m.c.SessionID()
 		if err == nil && !own && !warned && m.OnMessage != nil {
@@ -142,7 +142,7 @@ func (m *member) register(ctx context.Context, node string) error {
 }
 
 // deletedEvent returns an already-fired watch, for a znode that was deleted before it could be watched.
-func deleted() <-chan ops.Event {
+func deletedEvent() <-chan ops.Event {
 	c := make(chan ops.Event, 1)
 	c <- ops.Event{Type: "deleted"}
 	return c
@@ -161,7 +161,7 @@ func (m *member) follow(ctx context.Context) error {
 		if names, err = m.withSameKeys(ctx, names); err != nil {
 			return false, nil, err
 		}
-		m.divide(ctx, names)
+		m.rebalance(ctx, names)
 		return false, change, nil
 	})
 }
@@ -186,7 +186,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 			return nil, &ops.Error{Op: "get", Path: nodes[i], Err: f.Err}
 		}
 		var other profile
-		if json.Unmarshal(f.Data, &other) == nil && other == m.about {
+		if json.Unmarshal(f.Data, &other) == nil && other == m.profile {
 			same = append(same, names[i])
 		}
 		if oldest < 0 || f.Stat.Czxid < found[oldest].Stat.Czxid {
@@ -200,7 +200,7 @@ func (m *member) withSameKeys(ctx context.Context, names []string) (same []strin
 }
 
 // rebalance starts work on newly assigned keys, and stops work on keys that have moved to other members.
-func (m *member) divide(ctx context.Context, members []string) {
+func (m *member) rebalance(ctx context.Context, members []string) {
 	owner := Divide(m.keys, members)
 	for _, key := range m.keys {
 		stop, has := m.stop[key]
@@ -208,7 +208,7 @@ func (m *member) divide(ctx context.Context, members []string) {
 		case owner[key] == m.name && !has:
 			owned, cancel := context.WithCancel(ctx) //nolint:gosec // m.stop keeps cancel
 			m.stop[key] = cancel
-			m.wg.Go(func() { m.lookAfter(owned, key) }) // exits when owned is canceled
+			m.wg.Go(func() { m.serveKey(owned, key) }) // exits when owned is canceled
 		case owner[key] != m.name && has:
 			stop()
 			delete(m.stop, key)
@@ -220,7 +220,7 @@ func (m *member) divide(ctx context.Context, members []string) {
 const restartPause = time.Second
 
 // serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done.
-func (m *member) lookAfter(ctx context.Context, key string) {
+func (m *member) serveKey(ctx context.Context, key string) {
 	for ctx.Err() == nil && m.c.Err() == nil {
 		lock, err := recipes.Acquire(ctx, m.c, Lock(m.path, key), recipes.LockOptions{Data: []byte(m.name), Within: m.path})
 		if err != nil {
@@ -239,8 +239,8 @@ func (m *member) lookAfter(ctx context.Context, key string) {
 		if lock.Err() != nil && m.OnMessage != nil {
 			m.OnMessage(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
 		}
-		over, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
-		_ = lock.Release(over) // on failure, session expiry releases the lock
+		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
+		_ = lock.Release(cleanupCtx) // on failure, session expiry releases the lock
 		cancel()
 	}
 }

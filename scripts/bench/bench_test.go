@@ -70,7 +70,7 @@ func TestReplaceFiguresWhole(t *testing.T) {
 // TestPage holds the page of figures to the marks that 'make bench' looks for.
 func TestPage(t *testing.T) {
 	for _, s := range sections() {
-		if slices.Contains(apart(), s.name()) {
+		if slices.Contains(optInParts(), s.name()) {
 			continue
 		}
 		if err := canReplace(page, s.name()); err != nil {
@@ -127,7 +127,7 @@ func TestFormats(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
 		{perSecond.format(84_312.4), "84,300/s"}, {perSecond.format(999.6), "1,000/s"}, {perSecond.format(1_234_567), "1,230,000/s"}, {perSecond.format(42), "42/s"},
 		{seconds.format(0.0000421), "0.042 ms"}, {seconds.format(0.0012), "1.20 ms"}, {seconds.format(0.0563), "56.3 ms"}, {seconds.format(1.2004), "1200 ms"},
-		{memoryUse.format(15.4 * (1 << 20)), "15 MiB"}, {number(0.0182), "0.018"}, {number(0.289), "0.29"}, {number(1.44), "1.4"}, {number(math.NaN()), "–"},
+		{memoryUse.format(15.4 * (1 << 20)), "15 MiB"}, {formatRatio(0.0182), "0.018"}, {formatRatio(0.289), "0.29"}, {formatRatio(1.44), "1.4"}, {formatRatio(math.NaN()), "–"},
 	} {
 		if c.got != c.want {
 			t.Errorf("%q, want %q", c.got, c.want)
@@ -148,7 +148,7 @@ func TestTable(t *testing.T) {
 		{embedded, 0.040, 80_000, 2 * time.Millisecond, 7 * time.Millisecond, "embedded"},
 		{apache, 1.0, 16_000, 17 * time.Millisecond, 42 * time.Millisecond, "Apache ZooKeeper 3.8.0"},
 	} {
-		f := &figures{title: round.lastTitle}
+		f := &sampleSet{title: round.lastTitle}
 		f.add("up", seconds, round.up)
 		f.add("create", perSecond, round.rate, round.p50, round.p99)
 		r.add(round.engine, f)
@@ -180,7 +180,7 @@ func TestCommandTable(t *testing.T) {
 }
 
 func TestWorkerTableComparesWithTheBaselineAbove(t *testing.T) {
-	f := new(figures)
+	f := new(sampleSet)
 	for i, row := range []string{rowXargs, "queue", rowOneSlot, "many"} {
 		f.add(row, perSecond, float64(10*(i+1)))
 		f.add(row+costRow, seconds, 0.012/float64(i+1))
@@ -234,7 +234,7 @@ func TestLoadCounts(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
-	g, err := newGenerator(ctx, servers, shape{connections, inFlight})
+	g, err := newGenerator(ctx, servers, loadShape{connections, inFlight})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -305,19 +305,19 @@ func TestLoadFails(t *testing.T) {
 	servers := strings.Split(clustertest.Start(t, 1), ",")
 	ctx, cancel := context.WithTimeoutCause(context.Background(), ensembleTimeout, errors.New("too slow"))
 	defer cancel()
-	g, err := newGenerator(ctx, servers, shape{2, 4})
+	g, err := newGenerator(ctx, servers, loadShape{2, 4})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer g.close()
 	hot := g.workers[3].hot(0)
-	if err := g.streams[0].one(deletion(hot)); err != nil {
+	if err := g.streams[0].runOne(deleteTask(hot)); err != nil {
 		t.Fatal(err)
 	}
 	if took, err := g.run(ctx, opGet, ensembleTimeout); err == nil || !strings.Contains(err.Error(), hot) {
 		t.Errorf("%+v, %v", took, err)
 	}
-	if err := g.streams[0].one(creation(hot, g.value)); err != nil {
+	if err := g.streams[0].runOne(createTask(hot, g.value)); err != nil {
 		t.Fatal(err)
 	}
 	why := errors.New("interrupted")
@@ -334,7 +334,7 @@ func TestWriter(t *testing.T) {
 	addr := clustertest.Start(t, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()
-	marks, done := make(chan mark), make(chan struct{})
+	marks, done := make(chan ackedWrite), make(chan struct{})
 	w := &writer{rawSession: rawSession{addr: addr}, path: "/w", marks: marks}
 	go func() {
 		defer close(done)

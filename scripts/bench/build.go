@@ -71,12 +71,12 @@ func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 
 // goTool runs the go command and returns its output.
 func goTool(ctx context.Context, args ...string) (string, error) {
-	var talk bytes.Buffer
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &talk
+	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("go %s %s: %w: %s", args[0], args[len(args)-1], err, bytes.TrimSpace(talk.Bytes()))
+		return "", fmt.Errorf("go %s %s: %w: %s", args[0], args[len(args)-1], err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	return string(bytes.TrimSpace(out)), nil
 }

@@ -9,7 +9,7 @@ import (
 
 // connect opens a session with one server, and waits until it is established.
 func connect(ctx context.Context, server string) (*zk.Conn, error) {
-	c, events, err := zk.Connect([]string{server}, sessionTimeout, zk.WithLogInfo(false), zk.WithLogger(silent{}))
+	c, events, err := zk.Connect([]string{server}, sessionTimeout, zk.WithLogInfo(false), zk.WithLogger(discardLogger{}))
 	if err != nil {
 		return nil, err
 	}
@@ -29,9 +29,9 @@ func connect(ctx context.Context, server string) (*zk.Conn, error) {
 }
 
 // discardLogger discards go-zookeeper's log output. Failures are also returned as errors.
-type silent struct{}
+type discardLogger struct{}
 
-func (silent) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}
 
 func create(c *zk.Conn, path string, value []byte) error {
 	if _, err := c.Create(path, value, 0, zk.WorldACL(zk.PermAll)); err != nil {

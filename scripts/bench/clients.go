@@ -9,34 +9,34 @@ import (
 
 // client is a client library on one ensemble.
 type client struct {
-	title     string
-	warmTurns int // number of unmeasured warm-up runs
-	turn      func(context.Context, *figures) error
+	title      string
+	warmUpRuns int // number of unmeasured warm-up runs
+	measure    func(context.Context, *sampleSet) error
 }
 
 // engineSetup is a warmed-up ensemble and its clients.
-type side struct {
+type engineSetup struct {
 	engine  string
-	about   figures // only title and runtime are set
+	about   sampleSet // only title and runtime are set
 	clients []client
 	warmUp  string
 }
 
 // measureClients compares the engines with each client. Servers and clients run through all rounds,
 // so that they stay warm. An idle ensemble takes less than 1 % of a core.
-func measureClients(ctx context.Context, o *options, talk io.Writer) (string, error) {
+func measureClients(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 	var r results
 	warmUps := ""
-	err := withSides(ctx, o, nil, func(sides []side) error {
-		for _, s := range sides {
+	err := withEngines(ctx, o, nil, func(setups []engineSetup) error {
+		for _, s := range setups {
 			warmUps += s.warmUp
 		}
-		fmt.Fprint(talk, warmUps)
+		fmt.Fprint(stderr, warmUps)
 		for round := range o.rounds {
-			if err := clientRound(ctx, round, sides, &r); err != nil {
+			if err := clientRound(ctx, round, setups, &r); err != nil {
 				return err
 			}
-			fmt.Fprintf(talk, "round %d of %d is measured\n", round+1, o.rounds)
+			fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 		}
 		return nil
 	})
@@ -45,12 +45,12 @@ func measureClients(ctx context.Context, o *options, talk io.Writer) (string, er
 
 // clientRound measures each client once on each engine. The order of clients and engines rotates with each
 // round, to avoid ordering bias.
-func clientRound(ctx context.Context, round int, sides []side, r *results) error {
-	for i := range sides[0].clients {
-		for _, s := range rotated(sides, round) {
+func clientRound(ctx context.Context, round int, setups []engineSetup, r *results) error {
+	for i := range setups[0].clients {
+		for _, s := range rotated(setups, round) {
 			c := rotated(s.clients, round)[i]
 			f := s.about
-			if err := c.turn(ctx, &f); err != nil {
+			if err := c.measure(ctx, &f); err != nil {
 				return fmt.Errorf("%s on %s, round %d: %w", c.title, s.engine, round+1, err)
 			}
 			for j := range f.all {
@@ -69,26 +69,26 @@ func rotated[T any](all []T, by int) []T {
 
 // withEngines recursively starts and warms up the remaining engines, and calls use while all of them are
 // running.
-func withSides(ctx context.Context, o *options, sides []side, use func([]side) error) error {
-	if len(sides) == len(o.engines) {
-		return use(sides)
+func withEngines(ctx context.Context, o *options, setups []engineSetup, use func([]engineSetup) error) error {
+	if len(setups) == len(o.engines) {
+		return use(setups)
 	}
-	var next part = func(ctx context.Context, o *options, e *ensemble, f *figures) error {
+	var next part = func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		costs, err := e.warmUp(ctx, o)
 		if err != nil {
 			return err
 		}
 		return withClients(ctx, o, e, func(clients []client) error {
 			for _, c := range clients {
-				for range c.warmTurns {
-					if err := c.turn(ctx, new(figures)); err != nil {
+				for range c.warmUpRuns {
+					if err := c.measure(ctx, new(sampleSet)); err != nil {
 						return fmt.Errorf("warm-up of %s: %w", c.title, err)
 					}
 				}
 			}
-			return withSides(ctx, o, append(sides, side{e.engine, *f, clients, warmLine(f.title, costs)}), use)
+			return withEngines(ctx, o, append(setups, engineSetup{e.engine, *f, clients, warmLine(f.title, costs)}), use)
 		})
 	}
-	_, err := next.of(ctx, o, o.engines[len(sides)])
+	_, err := next.runOn(ctx, o, o.engines[len(setups)])
 	return err
 }

@@ -20,14 +20,14 @@ func TestWarmUpLastsWhileTheCostFalls(t *testing.T) {
 
 func TestRoundsRotateClientsAndEngines(t *testing.T) {
 	var order []string
-	sides := []side{{engine: "E"}, {engine: "A"}}
+	sides := []engineSetup{{engine: "E"}, {engine: "A"}}
 	for i, s := range sides {
 		for _, title := range []string{"1", "2", "3"} {
-			turn := func(context.Context, *figures) error {
+			turn := func(context.Context, *sampleSet) error {
 				order = append(order, s.engine+title)
 				return nil
 			}
-			sides[i].clients = append(sides[i].clients, client{title: title, turn: turn})
+			sides[i].clients = append(sides[i].clients, client{title: title, measure: turn})
 		}
 	}
 	for round := range 2 {
@@ -44,8 +44,8 @@ func TestTableShowsTheRangeOfRoundsThatDisagree(t *testing.T) {
 	var r results
 	for row, ratios := range map[string][]float64{"noise": {0.3, 1, 3}, "equal": {0.9, 1, 1.1}, "faster": {2, 5, 20}} {
 		for _, ratio := range ratios {
-			r.add(embedded, &figures{all: []figure{{row: row, value: ratio}}})
-			r.add(apache, &figures{all: []figure{{row: row, value: 1}}})
+			r.add(embedded, &sampleSet{all: []sample{{row: row, value: ratio}}})
+			r.add(apache, &sampleSet{all: []sample{{row: row, value: 1}}})
 		}
 	}
 	got := r.table([]string{embedded, apache})

@@ -14,7 +14,7 @@ const minFarRuns = 7
 
 // measureCommands times interleaved runs of the commands, first on loopback and then with simulated network
 // latency.
-func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+func measureCommands(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
 	small, err := build(ctx, b.dir, module+"/scripts/bench/small")
 	if err != nil {
 		return "", err
@@ -31,11 +31,11 @@ func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed
 	if err != nil {
 		return "", err
 	}
-	farServers, err := distant(ctx, b.servers)
+	farServers, err := withLatency(ctx, b.servers)
 	if err != nil {
 		return "", err
 	}
-	farEtcd, err := distant(ctx, etcd)
+	farEtcd, err := withLatency(ctx, etcd)
 	if err != nil {
 		return "", err
 	}
@@ -46,7 +46,7 @@ func measureCommands(ctx context.Context, o *options, talk io.Writer, b *testbed
 		if err := runAll(ctx, cmds, b.dir, b.environment()); err != nil {
 			return "", err
 		}
-		fmt.Fprintf(talk, "%d runs of each command\n", cmds[0].runs)
+		fmt.Fprintf(stderr, "%d runs of each command\n", cmds[0].runs)
 	}
 	return fmt.Sprintf("%s; etcd %s; medians of %d runs in turn at 0 ms (%d of `zkCli.sh`), and of %d at 30 ms.\n\n%s",
 		machine(), version, o.runs, min(zkCliRuns, o.runs), farRuns, commandTable(near, far)), nil
@@ -61,7 +61,7 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 			return "", "", err
 		}
 	}
-	urls, err := startEtcds(ctx, b.dir, size)
+	urls, err := startEtcds(ctx, b.dir, ensembleSize)
 	if err != nil {
 		return "", "", fmt.Errorf("etcd: %w", err)
 	}
@@ -102,7 +102,7 @@ func commandTable(near, far []command) string {
 	for i, c := range near {
 		fmt.Fprintf(&b, "| %s |", c.title)
 		for _, cmds := range [][]command{near, far} {
-			fmt.Fprintf(&b, " %s | **%s** |", seconds.format(median(cmds[i].times)), number(median(ratios(cmds[i].times, cmds[0].times))))
+			fmt.Fprintf(&b, " %s | **%s** |", seconds.format(median(cmds[i].times)), formatRatio(median(ratios(cmds[i].times, cmds[0].times))))
 		}
 		fmt.Fprintf(&b, " %.1f |\n", max(0, median(far[i].times)-median(c.times))/farRoundTrip.Seconds())
 	}

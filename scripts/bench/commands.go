@@ -38,8 +38,8 @@ type testbed struct {
 }
 
 // withTestbed returns a measurement that sets up a testbed, calls measure and cleans up.
-func onBed(measure func(context.Context, *options, io.Writer, *testbed) (string, error)) measurement {
-	return func(ctx context.Context, o *options, talk io.Writer) (_ string, err error) {
+func withTestbed(measure func(context.Context, *options, io.Writer, *testbed) (string, error)) measurement {
+	return func(ctx context.Context, o *options, stderr io.Writer) (_ string, err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
 		if err != nil {
 			return "", err
@@ -61,7 +61,7 @@ func onBed(measure func(context.Context, *options, io.Writer, *testbed) (string,
 		defer c.Close()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		return measure(ctx, o, talk, &testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
+		return measure(ctx, o, stderr, &testbed{dir, zooctl, strings.Join(e.Servers, ","), c})
 	}
 }
 
@@ -102,18 +102,18 @@ func runAll(ctx context.Context, cmds []command, dir string, env []string) error
 
 // run runs the command once, checks its output and returns its wall time.
 func (c *command) run(ctx context.Context, dir string, env []string) (time.Duration, error) {
-	var out, talk bytes.Buffer
+	var out, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...)
 	cmd.Dir = dir
 	cmd.Env = env
 	cmd.Stdout = &out
-	cmd.Stderr = &talk
+	cmd.Stderr = &stderr
 	began := time.Now()
 	err := cmd.Run()
 	took := time.Since(began)
 	line := strings.Join(append([]string{filepath.Base(c.argv[0])}, c.argv[1:]...), " ")
 	if err != nil {
-		return 0, fmt.Errorf("%s: %w: %s", line, err, bytes.TrimSpace(talk.Bytes()))
+		return 0, fmt.Errorf("%s: %w: %s", line, err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	if got := out.String(); (c.exact && got != c.want) || !strings.Contains(got, c.want) {
 		return 0, fmt.Errorf("%s printed %q", line, got)

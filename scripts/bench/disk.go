@@ -36,7 +36,7 @@ type diskCommand struct {
 
 // measureDisk has Apache write a data directory, and measures the programs that read it. All transactions
 // are in one log, so that TxnLogToolkit starts and warms up its JVM only once.
-func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err error) {
+func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return "", err
@@ -69,7 +69,7 @@ func measureDisk(ctx context.Context, o *options, talk io.Writer) (_ string, err
 				return "", err
 			}
 		}
-		fmt.Fprintf(talk, "round %d of %d measured\n", round+1, o.rounds)
+		fmt.Fprintf(stderr, "round %d of %d measured\n", round+1, o.rounds)
 	}
 	java, err := javaVersion(ctx)
 	facts := fmt.Sprintf("%s; Apache ZooKeeper %s on Java %s; rounds: %d.", machine(), version, java, o.rounds)

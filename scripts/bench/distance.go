@@ -13,7 +13,7 @@ const farRoundTrip = 30 * time.Millisecond
 
 // withLatency puts a proxy that adds farRoundTrip in front of each server, until ctx is cancelled. It takes
 // and returns comma-separated addresses.
-func distant(ctx context.Context, servers string) (string, error) {
+func withLatency(ctx context.Context, servers string) (string, error) {
 	var far []string
 	for addr := range strings.SplitSeq(servers, ",") {
 		proxy, stop, err := delayproxy.Start(addr, farRoundTrip/2)

@@ -43,10 +43,10 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 		return err
 	}
 	e.Servers = rotated(e.Servers, slices.Index(e.Servers, follower.Address))
-	return beside(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s stand) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/everyday/Everyday.java", func(s trial) error {
 		s.consumers = connections
 		s.path = "/everyday"
-		args := []string{strings.Join(s.Servers, ","), fmt.Sprint(connections), fmt.Sprint(s.length.Seconds()), fmt.Sprint(inFlight)}
+		args := []string{strings.Join(s.Servers, ","), fmt.Sprint(connections), fmt.Sprint(s.duration.Seconds()), fmt.Sprint(inFlight)}
 		kazoo, err := startProgram(ctx, ".cache/venv/bin/python", append([]string{"scripts/bench/everyday/everyday.py"}, args...)...)
 		if err != nil {
 			return err
@@ -61,15 +61,15 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 			{"go-zookeeper", 1, s.everyday(s.everydayGo)},
 			{"kazoo", 0, s.everyday(s.everydayForeign(kazoo))},
 			{"Java client", 3, s.everyday(s.everydayForeign(java))},
-			{"batching client", 0, func(ctx context.Context, f *figures) error { return e.underLoad(ctx, o, f) }},
+			{"batching client", 0, func(ctx context.Context, f *sampleSet) error { return e.underLoad(ctx, o, f) }},
 		})
 	})
 }
 
 // everyday returns a function that runs measure once, records its values under everydayRows and costRows, and
 // deletes the test znodes.
-func (s *stand) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *figures) error {
-	return func(ctx context.Context, f *figures) error {
+func (s *trial) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
+	return func(ctx context.Context, f *sampleSet) error {
 		values, err := measure(ctx)
 		if err != nil {
 			return err
@@ -82,7 +82,7 @@ func (s *stand) everyday(measure func(context.Context) ([]float64, error)) func(
 	}
 }
 
-func (s *stand) everydayForeign(p *program) func(context.Context) ([]float64, error) {
+func (s *trial) everydayForeign(p *program) func(context.Context) ([]float64, error) {
 	return func(context.Context) ([]float64, error) {
 		values := make([]float64, len(everydayRows))
 		var numbers []any
@@ -94,7 +94,7 @@ func (s *stand) everydayForeign(p *program) func(context.Context) ([]float64, er
 }
 
 // everydayGo is the go-zookeeper equivalent of everyday.py and Everyday.java.
-func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
+func (s *trial) everydayGo(ctx context.Context) ([]float64, error) {
 	var clients []*zk.Conn
 	for i := range s.consumers {
 		c, err := connect(ctx, s.Servers[i%len(s.Servers)])
@@ -116,31 +116,31 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 	value := slices.Repeat([]byte("v"), valueSize)
 	of := func(i int) *zk.Conn { return clients[i%len(clients)] }
 	node := func(i int) string { return fmt.Sprintf("%s/%d", top, i) }
-	made, creates, err := s.keep(ctx, math.MaxInt, func(i int) error { return create(of(i), node(i), value) })
+	made, creates, err := s.saturate(ctx, math.MaxInt, func(i int) error { return create(of(i), node(i), value) })
 	if err != nil {
 		return nil, err
 	}
 	whole := made - made%len(clients) // so that each znode is always accessed by the same client
 	if whole == 0 {
-		return nil, fmt.Errorf("%d znodes were created in %v", made, s.length)
+		return nil, fmt.Errorf("%d znodes were created in %v", made, s.duration)
 	}
-	sets, perSet, err := s.keepCosted(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
+	sets, perSet, err := s.saturateWithCost(ctx, func(i int) error { _, err := of(i).Set(node(i%whole), value, -1); return err })
 	if err != nil {
 		return nil, err
 	}
-	_, gets, err := s.keep(ctx, math.MaxInt, func(i int) error { _, _, err := of(i).Get(node(i % whole)); return err })
+	_, gets, err := s.saturate(ctx, math.MaxInt, func(i int) error { _, _, err := of(i).Get(node(i % whole)); return err })
 	if err != nil {
 		return nil, err
 	}
-	_, deletes, err := s.keep(ctx, made, func(i int) error { return of(i).Delete(node(i), -1) })
+	_, deletes, err := s.saturate(ctx, made, func(i int) error { return of(i).Delete(node(i), -1) })
 	if err != nil {
 		return nil, err
 	}
-	one, err := s.one(ctx, func(i int) error { return create(of(0), fmt.Sprintf("%s/one-%d", top, i), value) })
+	one, err := s.medianLatency(ctx, func(i int) error { return create(of(0), fmt.Sprintf("%s/one-%d", top, i), value) })
 	if err != nil {
 		return nil, err
 	}
-	get, err := s.one(ctx, func(int) error { _, _, err := of(0).Get(top + "/one-0"); return err })
+	get, err := s.medianLatency(ctx, func(int) error { _, _, err := of(0).Get(top + "/one-0"); return err })
 	return []float64{creates, sets, gets, deletes, one, get, perSet.servers, perSet.client}, err
 }
 
@@ -148,12 +148,12 @@ func (s *stand) everydayGo(ctx context.Context) ([]float64, error) {
 type cost struct{ servers, client float64 }
 
 // saturateWithCost is like saturate without a request limit. It also returns the CPU time per request.
-func (s *stand) keepCosted(ctx context.Context, op func(i int) error) (rate float64, each cost, err error) {
+func (s *trial) saturateWithCost(ctx context.Context, op func(i int) error) (rate float64, each cost, err error) {
 	before, err := s.costSoFar()
 	if err != nil {
 		return 0, each, err
 	}
-	sent, rate, err := s.keep(ctx, math.MaxInt, op)
+	sent, rate, err := s.saturate(ctx, math.MaxInt, op)
 	if err != nil {
 		return 0, each, err
 	}
@@ -162,21 +162,21 @@ func (s *stand) keepCosted(ctx context.Context, op func(i int) error) (rate floa
 	return rate, cost{(after.servers - before.servers) / n, (after.client - before.client) / n}, err
 }
 
-func (s *stand) costSoFar() (cost, error) {
+func (s *trial) costSoFar() (cost, error) {
 	servers, err := s.cpuTime()
 	if err != nil {
 		return cost{}, err
 	}
-	client, err := workedBy(os.Getpid())
+	client, err := processCPUTime(os.Getpid())
 	return cost{servers.Seconds(), client.Seconds()}, err
 }
 
 // saturate keeps inFlight calls of op running until the time is up or limit calls have been made.
-func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
+func (s *trial) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
 	var next atomic.Int64
 	var over atomic.Bool
 	began := time.Now()
-	timer := time.AfterFunc(s.length, func() { over.Store(true) })
+	timer := time.AfterFunc(s.duration, func() { over.Store(true) })
 	defer timer.Stop()
 	errs := make([]error, inFlight)
 	var wg sync.WaitGroup
@@ -199,13 +199,13 @@ func (s *stand) keep(ctx context.Context, limit int, op func(i int) error) (sent
 	if ctx.Err() != nil {
 		return sent, rate, context.Cause(ctx)
 	}
-	return sent, rate, firstOf(errs)
+	return sent, rate, firstError(errs)
 }
 
 // medianLatency calls op sequentially and returns its median latency in seconds.
-func (s *stand) one(ctx context.Context, op func(i int) error) (float64, error) {
+func (s *trial) medianLatency(ctx context.Context, op func(i int) error) (float64, error) {
 	var times []float64
-	for end := time.Now().Add(s.length / 4); time.Now().Before(end); {
+	for end := time.Now().Add(s.duration / 4); time.Now().Before(end); {
 		if ctx.Err() != nil {
 			return 0, context.Cause(ctx)
 		}

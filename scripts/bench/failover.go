@@ -55,7 +55,7 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
-	marks := make(chan mark)
+	marks := make(chan ackedWrite)
 	done := make(chan struct{})
 	writers := 0
 	for _, n := range e.Nodes {
@@ -80,7 +80,7 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 
 // killAndWait kills the leader when each of the writers has written, and waits for
 // the first write after that.
-func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-chan mark, writers int) (time.Duration, error) {
+func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-chan ackedWrite, writers int) (time.Duration, error) {
 	seen := make(map[string]bool)
 	for len(seen) < writers {
 		select {
@@ -100,7 +100,7 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 	}
 	var gone time.Time
 	for {
-		if gone.IsZero() && !exists(p) {
+		if gone.IsZero() && !processExists(p) {
 			gone = time.Now()
 		}
 		select {
@@ -116,7 +116,7 @@ func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-ch
 }
 
 // processExists reports whether p has not been reaped yet.
-func exists(p *os.Process) bool {
+func processExists(p *os.Process) bool {
 	err := p.Signal(syscall.Signal(0))
 	return err == nil || (!errors.Is(err, os.ErrProcessDone) && !errors.Is(err, syscall.ESRCH))
 }

@@ -31,7 +31,7 @@ var fixtureRows = []string{
 
 // measureFixtures compares the JUnit extension with Curator's test servers, and tracks resource use over
 // 10,000 tests.
-func measureFixtures(ctx context.Context, o *options, talk io.Writer) (string, error) {
+func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 	dir, err := os.MkdirTemp("", "bench-fixtures")
 	if err != nil {
 		return "", err
@@ -61,14 +61,14 @@ func measureFixtures(ctx context.Context, o *options, talk io.Writer) (string, e
 				times[side][row] = append(times[side][row], v)
 			}
 		}
-		fmt.Fprintf(talk, "round %d of %d is measured\n", round+1, o.rounds)
+		fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 	}
 	text := fmt.Sprintf("%s; rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", machine(), o.rounds)
 	for row, title := range fixtureRows {
 		ours, theirs, alone := times[0][row], times[1][row], times[2][row]
 		bound := "– | –"
 		if alone != nil {
-			bound = seconds.format(median(alone)) + " | " + number(median(ratios(theirs, alone)))
+			bound = seconds.format(median(alone)) + " | " + formatRatio(median(ratios(theirs, alone)))
 		}
 		text += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", title, seconds.format(median(ours)), seconds.format(median(theirs)), ratioOf(theirs, ours), bound)
 	}
@@ -151,7 +151,7 @@ func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
 		}
 		call(`"op":"close","scope":%d`, reply.Scope)
 		if err == nil && test%100 == 0 {
-			err = highest.raise(mark, control.cmd.Process.Pid)
+			err = highest.updatePeak(mark, control.cmd.Process.Pid)
 		}
 		if test == 100 || test == 1000 || test%5000 == 0 {
 			text += fmt.Sprintf("| %s | %s | %d | %s | %d |\n", thousands(float64(test)),
@@ -181,7 +181,7 @@ type resources struct{ memory, descriptors [2]int64 }
 
 // updatePeak samples all processes that have mark in their environment, and updates the peaks in r. pid
 // identifies 'cluster control'.
-func (r *resources) raise(mark string, pid int) error {
+func (r *resources) updatePeak(mark string, pid int) error {
 	var memory, descriptors [2]int64
 	for _, p := range testproc.WithEnvironment(mark) {
 		column, proc := 1, fmt.Sprint("/proc/", p.PID)

@@ -31,7 +31,7 @@ func attacks(seed uint64) []attack {
 		{"nothing", 0, nil},
 		{"random bytes", 20, func(_ context.Context, r *rawSession) error { return garbage(r, seed) }},
 		{"half of a frame, and no more", 500, halfFrame},
-		{"a frame of 2 GiB announced", 20, giant},
+		{"a frame of 2 GiB announced", 20, oversizedFrame},
 		{"a million reads, answers not read", 4, func(ctx context.Context, r *rawSession) error {
 			return flood(ctx, r, wire.OpGetData, &wire.PathWatchRequest{Path: "/hostile"}, pipelined)
 		}},
@@ -46,7 +46,7 @@ func attacks(seed uint64) []attack {
 
 // garbage connects and sends random bytes instead of a handshake.
 func garbage(r *rawSession, seed uint64) error {
-	if err := r.plain(context.Background()); err != nil {
+	if err := r.dial(context.Background()); err != nil {
 		return err
 	}
 	rnd := rand.New(rand.NewPCG(seed, uint64(time.Now().UnixNano()))) //nolint:gosec // the bytes need not be secret
@@ -75,7 +75,7 @@ func halfFrame(ctx context.Context, r *rawSession) error {
 }
 
 // oversizedFrame opens a session and sends a length prefix larger than any server accepts.
-func giant(ctx context.Context, r *rawSession) error {
+func oversizedFrame(ctx context.Context, r *rawSession) error {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func flood(ctx context.Context, r *rawSession, op wire.Op, body wire.Record, tim
 }
 
 // measureHostile measures the latency of other clients and the memory of servers under attack.
-func measureHostile(ctx context.Context, o *options, e *ensemble, f *figures) error {
+func measureHostile(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	c, err := connect(ctx, e.Servers[0])
 	if err != nil {
 		return err
@@ -133,7 +133,7 @@ func measureHostile(ctx context.Context, o *options, e *ensemble, f *figures) er
 }
 
 // latencyUnderAttack attacks all servers, and measures the latency of a normal client.
-func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *figures, a attack) error {
+func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sampleSet, a attack) error {
 	calm, err := connect(ctx, e.Servers[0])
 	if err != nil {
 		return err
@@ -200,7 +200,7 @@ func (r *results) hostileTable(engines []string) string {
 				b.WriteString(" – | – |")
 				continue
 			}
-			fmt.Fprintf(&b, " %s |", strings.Join(waitsOf(waits), ", "))
+			fmt.Fprintf(&b, " %s |", strings.Join(latencyCells(waits), ", "))
 			fmt.Fprintf(&b, " %s |", cell(r.values[e]["memory | "+a.what]))
 		}
 		b.WriteString("\n")
@@ -208,8 +208,8 @@ func (r *results) hostileTable(engines []string) string {
 	return b.String()
 }
 
-// waitsOf returns the medians of the rounds' medians, 99th percentiles and maxima.
-func waitsOf(fs []figure) []string {
+// latencyCells returns the medians of the rounds' medians, 99th percentiles and maxima.
+func latencyCells(fs []sample) []string {
 	text := []string{seconds.format(median(valuesOf(fs)))}
 	for i := range fs[0].notes {
 		var all []float64

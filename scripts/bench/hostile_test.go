@@ -43,7 +43,7 @@ func TestAttacks(t *testing.T) {
 
 func TestHostileTable(t *testing.T) {
 	var r results
-	f := &figures{title: "E"}
+	f := &sampleSet{title: "E"}
 	f.add("wait | random bytes", seconds, 0.001, 2*time.Millisecond, 30*time.Millisecond)
 	f.add("memory | random bytes", memoryUse, 5<<20)
 	r.add(embedded, f)

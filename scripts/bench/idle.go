@@ -6,10 +6,10 @@ import (
 )
 
 // measureIdle measures the CPU time of servers that each have one idle session.
-func measureIdle(ctx context.Context, o *options, e *ensemble, f *figures) error {
-	c := newCrowd(e.Servers, "")
-	defer c.leave()
-	if err := c.grow(ctx, size); err != nil {
+func measureIdle(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
+	c := newSessionPool(e.Servers, "")
+	defer c.close()
+	if err := c.grow(ctx, ensembleSize); err != nil {
 		return err
 	}
 	if err := pause(ctx, idleTime); err != nil { // let the servers finish starting

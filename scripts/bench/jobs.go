@@ -14,8 +14,8 @@ import (
 
 // measureJobs compares the throughput of 'zooctl lock run' and 'etcdctl lock' when they run 'true' under one
 // lock.
-func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
-	etcd, err := startEtcds(ctx, b.dir, size)
+func measureJobs(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
+	etcd, err := startEtcds(ctx, b.dir, ensembleSize)
 	if err != nil {
 		return "", fmt.Errorf("etcd: %w", err)
 	}
@@ -27,7 +27,7 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (s
 	if err != nil {
 		return "", err
 	}
-	rates, err := compareJobs(ctx, o, talk, b.environment(), []command{
+	rates, err := compareJobs(ctx, o, stderr, b.environment(), []command{
 		{title: "`zooctl lock run`, embedded", argv: []string{b.zooctl, "-z", b.servers, "lock", "run", "/job", "--", "true"}},
 		{title: "the floor, embedded", argv: []string{floor, b.servers, "/job", "true"}},
 		{title: "`etcdctl lock` " + version, argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/job", "--", "true"}},
@@ -35,20 +35,20 @@ func measureJobs(ctx context.Context, o *options, talk io.Writer, b *testbed) (s
 	if err != nil {
 		return "", err
 	}
-	weights, err := b.weightTable(ctx, "while one job runs", 1, []command{
-		{title: "`zooctl lock run`", argv: b.own("lock", "run", "/weight", "--")},
+	weights, err := b.footprintTable(ctx, "while one job runs", 1, []command{
+		{title: "`zooctl lock run`", argv: b.zooctlArgv("lock", "run", "/weight", "--")},
 		{title: "`etcdctl lock`", argv: []string{"etcdctl", "--endpoints", strings.Join(etcd, ","), "lock", "/weight", "--"}},
 	})
 	return rates + "\n" + weights, err
 }
 
 // compareJobs compares the throughput of each command with that of the last command.
-func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, rivals []command) (string, error) {
+func compareJobs(ctx context.Context, o *options, stderr io.Writer, env []string, rivals []command) (string, error) {
 	order := slices.Clone(rivals)
 	var r results
 	for round := range o.rounds + 1 { // round 0 is a warm-up
 		for _, c := range order {
-			f := &figures{title: c.title}
+			f := &sampleSet{title: c.title}
 			for _, scripts := range []int{1, 20} {
 				rate, err := c.rate(ctx, env, scripts, o.duration)
 				if err != nil {
@@ -61,7 +61,7 @@ func compareJobs(ctx context.Context, o *options, talk io.Writer, env []string, 
 			}
 		}
 		slices.Reverse(order)
-		fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
+		fmt.Fprintf(stderr, "round %d of %d\n", round, o.rounds)
 	}
 	text := fmt.Sprintf("%s; %d rounds of %v.\n", machine(), o.rounds, o.duration)
 	last := len(rivals) - 1

@@ -32,11 +32,11 @@ const (
 
 // measureKeys measures the shell's latency from keystroke to echo, first with many completion candidates and
 // then with all servers paused.
-func measureKeys(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
+func measureKeys(ctx context.Context, o *options, stderr io.Writer, b *testbed) ([]command, error) {
 	if err := createMany(b.conn, "/keys", keyChildren); err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(talk, "%d znodes are there\n", keyChildren)
+	fmt.Fprintf(stderr, "%d znodes are there\n", keyChildren)
 	many := command{title: fmt.Sprintf("%d children", keyChildren)}
 	var err error
 	if many.times, err = typeKeys(ctx, o, b, b.servers, func() error { return nil }); err != nil {

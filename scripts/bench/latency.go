@@ -26,8 +26,8 @@ const (
 
 // measureLatency checks that 'zooctl bench' reports the latency that applications see. It alternates short
 // runs of 'zooctl bench' and a Java client, with the same request mix, at half the rate that both can reach.
-func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) error {
-	return beside(ctx, o, e, "scripts/bench/latency/Latency.java", func(s stand) error {
+func measureLatency(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/latency/Latency.java", func(s trial) error {
 		plan := load.Plan{
 			Mix: load.Mix{{Op: load.Get, Weight: 90}, {Op: load.Set, Weight: 10}}, Sizes: []int{valueSize}, Znodes: 1000,
 			Connections: latencyConnections, InFlight: 1, Duration: latencyTurn,
@@ -45,7 +45,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) er
 			if err != nil {
 				return err
 			}
-			theirs, err := java.turn(ours.Rate)
+			theirs, err := java.runAtRate(ours.Rate)
 			if err != nil {
 				return err
 			}
@@ -54,7 +54,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) er
 		plan.Rate = reached / 2
 		f.add("rate", perSecond, plan.Rate)
 		for range latencyTurns {
-			theirs, err := java.turn(plan.Rate)
+			theirs, err := java.runAtRate(plan.Rate)
 			if err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ func measureLatency(ctx context.Context, o *options, e *ensemble, f *figures) er
 }
 
 // bench generates the same load as 'zooctl bench' and returns the combined metrics of all requests.
-func (s *stand) bench(ctx context.Context, plan load.Plan) (load.Requests, error) {
+func (s *trial) bench(ctx context.Context, plan load.Plan) (load.Requests, error) {
 	dialed := 0
 	result, err := load.Run(ctx, func(ctx context.Context) (*ops.Conn, error) { dialed++; return s.dial(ctx, dialed) }, "/", plan)
 	if err != nil {
@@ -86,7 +86,7 @@ func (s *stand) bench(ctx context.Context, plan load.Plan) (load.Requests, error
 }
 
 // runAtRate has the client send requests at the given rate for one run, and returns its metrics.
-func (p *program) turn(rate float64) (r load.Requests, err error) {
+func (p *program) runAtRate(rate float64) (r load.Requests, err error) {
 	err = p.ask(rate, &r.P50, &r.P99, &r.Rate)
 	r.P50, r.P99 = 1000*r.P50, 1000*r.P99
 	return r, err

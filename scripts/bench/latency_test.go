@@ -7,7 +7,7 @@ import (
 
 func TestLatencyTable(t *testing.T) {
 	var r results
-	f := &figures{title: "E"}
+	f := &sampleSet{title: "E"}
 	f.add("rate", perSecond, 1000)
 	for _, ours := range []float64{0.001, 0.002, 0.003} {
 		f.add(benchOurs+"p50", seconds, ours)

@@ -36,7 +36,7 @@ const (
 )
 
 // loadShape is the concurrency of a load.
-type shape struct{ connections, workers int }
+type loadShape struct{ connections, workers int }
 
 // generator puts load on an ensemble and counts acknowledged requests.
 type generator struct {
@@ -48,22 +48,22 @@ type generator struct {
 
 // worker performs operations sequentially within its own subtree.
 type worker struct {
-	dir  string
-	hots int // the number of znodes for set and get
-	made int // the number of other znodes created
-	gone int // the number of those that were deleted again, oldest first
+	dir      string
+	hotCount int // the number of znodes for set and get
+	created  int // the number of other znodes created
+	deleted  int // the number of those that were deleted again, oldest first
 
-	turn int   // how many operations it has begun in this run
-	task *task // most recent request
-	xid  int32
-	sent time.Time
+	started int   // how many operations it has begun in this run
+	task    *task // most recent request
+	xid     int32
+	sent    time.Time
 }
 
 func (w *worker) hot(i int) string  { return fmt.Sprintf("%s/hot-%d", w.dir, i) }
 func (w *worker) node(i int) string { return fmt.Sprintf("%s/%d", w.dir, i) }
 
 // newGenerator opens connections to the servers round-robin, and creates each worker's subtree.
-func newGenerator(ctx context.Context, servers []string, sh shape) (_ *generator, err error) {
+func newGenerator(ctx context.Context, servers []string, sh loadShape) (_ *generator, err error) {
 	g := &generator{root: fmt.Sprintf("/bench-%d", time.Now().UnixNano()), value: slices.Repeat([]byte("v"), valueSize)}
 	defer func() {
 		if err != nil {
@@ -77,7 +77,7 @@ func newGenerator(ctx context.Context, servers []string, sh shape) (_ *generator
 		}
 		g.streams = append(g.streams, s)
 	}
-	if err := g.streams[0].one(creation(g.root, nil)); err != nil {
+	if err := g.streams[0].runOne(createTask(g.root, nil)); err != nil {
 		return nil, err
 	}
 	for i := range sh.workers {
@@ -86,13 +86,13 @@ func newGenerator(ctx context.Context, servers []string, sh shape) (_ *generator
 		s := g.streams[i%len(g.streams)]
 		s.workers = append(s.workers, w)
 	}
-	_, err = g.each(ctx, func(w *worker) *task {
+	_, err = g.runWorkers(ctx, func(w *worker) *task {
 		switch {
-		case w.turn == 0:
-			return creation(w.dir, nil)
-		case w.hots < hotNodes:
-			w.hots++
-			return creation(w.hot(w.hots-1), g.value)
+		case w.started == 0:
+			return createTask(w.dir, nil)
+		case w.hotCount < hotNodes:
+			w.hotCount++
+			return createTask(w.hot(w.hotCount-1), g.value)
 		}
 		return nil
 	})
@@ -106,11 +106,11 @@ func (g *generator) close() {
 	}
 }
 
-func creation(path string, value []byte) *task {
+func createTask(path string, value []byte) *task {
 	return &task{wire.OpCreate, path, &wire.CreateRequest{Path: path, Data: value, ACL: wire.WorldACL()}}
 }
 
-func deletion(path string) *task {
+func deleteTask(path string) *task {
 	return &task{wire.OpDelete, path, &wire.DeleteRequest{Path: path, Version: -1}}
 }
 
@@ -118,19 +118,19 @@ func deletion(path string) *task {
 func (g *generator) next(w *worker, op operation) *task {
 	switch op {
 	case opCreate:
-		w.made++
-		return creation(w.node(w.made-1), g.value)
+		w.created++
+		return createTask(w.node(w.created-1), g.value)
 	case opDelete:
-		if w.gone == w.made {
+		if w.deleted == w.created {
 			return nil
 		}
-		w.gone++
-		return deletion(w.node(w.gone - 1))
+		w.deleted++
+		return deleteTask(w.node(w.deleted - 1))
 	case opSet:
-		path := w.hot(w.turn % hotNodes)
+		path := w.hot(w.started % hotNodes)
 		return &task{wire.OpSetData, path, &wire.SetDataRequest{Path: path, Data: g.value, Version: -1}}
 	default:
-		path := w.hot(w.turn % hotNodes)
+		path := w.hot(w.started % hotNodes)
 		return &task{wire.OpGetData, path, &wire.PathWatchRequest{Path: path}}
 	}
 }
@@ -151,7 +151,7 @@ func (g *generator) run(ctx context.Context, op operation, length time.Duration)
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })
 	defer timer.Stop()
-	t, err := g.each(ctx, func(w *worker) *task {
+	t, err := g.runWorkers(ctx, func(w *worker) *task {
 		if over.Load() {
 			return nil
 		}
@@ -169,27 +169,27 @@ func (g *generator) run(ctx context.Context, op operation, length time.Duration)
 
 // clear deletes the generator's znodes, so that they do not affect later measurements.
 func (g *generator) clear(ctx context.Context) error {
-	_, err := g.each(ctx, func(w *worker) *task {
+	_, err := g.runWorkers(ctx, func(w *worker) *task {
 		switch dir := w.dir; {
-		case w.gone < w.made:
+		case w.deleted < w.created:
 			return g.next(w, opDelete)
-		case w.hots > 0:
-			w.hots--
-			return deletion(w.hot(w.hots))
+		case w.hotCount > 0:
+			w.hotCount--
+			return deleteTask(w.hot(w.hotCount))
 		case dir != "":
 			w.dir = ""
-			return deletion(dir)
+			return deleteTask(dir)
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return g.streams[0].one(deletion(g.root))
+	return g.streams[0].runOne(deleteTask(g.root))
 }
 
 // runWorkers has all workers run tasks from next until it returns nil, a task fails or ctx is cancelled.
-func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timings, error) {
+func (g *generator) runWorkers(ctx context.Context, next func(*worker) *task) (*timings, error) {
 	var ncs []net.Conn
 	for _, s := range g.streams {
 		ncs = append(ncs, s.nc)
@@ -222,7 +222,7 @@ func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timing
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	if err := firstOf(errs); err != nil {
+	if err := firstError(errs); err != nil {
 		return nil, err
 	}
 	for _, s := range g.streams {
@@ -233,7 +233,7 @@ func (g *generator) each(ctx context.Context, next func(*worker) *task) (*timing
 }
 
 // firstError returns the first non-nil error, annotated with the number of other errors.
-func firstOf(errs []error) error {
+func firstError(errs []error) error {
 	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 	if len(errs) < 2 {
 		return errors.Join(errs...)

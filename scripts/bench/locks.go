@@ -35,9 +35,9 @@ var lockColumns = []struct {
 
 // lockImpl is a lock implementation. Its baseline is the title of the implementation that it is compared
 // with.
-type lockRival struct {
-	title, to string
-	measure   func(s *stand, ctx context.Context) ([]float64, error) // in the order of lockColumns
+type lockImpl struct {
+	title, baseline string
+	measure         func(s *trial, ctx context.Context) ([]float64, error) // in the order of lockColumns
 }
 
 const (
@@ -45,25 +45,25 @@ const (
 	lockCommand = "`zooctl lock run`"
 )
 
-func lockRivals() []lockRival {
-	return []lockRival{
-		{lockLibrary, "", (*stand).lockOurs},
-		{"kazoo's Lock", lockLibrary, func(s *stand, ctx context.Context) ([]float64, error) {
+func lockImpls() []lockImpl {
+	return []lockImpl{
+		{lockLibrary, "", (*trial).lockOurs},
+		{"kazoo's Lock", lockLibrary, func(s *trial, ctx context.Context) ([]float64, error) {
 			return s.lockForeign(ctx, ".cache/venv/bin/python", "scripts/bench/locks/locks.py")
 		}},
-		{"Curator's InterProcessMutex", lockLibrary, func(s *stand, ctx context.Context) ([]float64, error) {
+		{"Curator's InterProcessMutex", lockLibrary, func(s *trial, ctx context.Context) ([]float64, error) {
 			return s.lockForeign(ctx, "java", "Locks", "-XX:TieredStopAtLevel=1", "-cp", s.classes)
 		}},
-		{lockCommand, "", (*stand).lockRun},
-		{"`etcdctl lock`, of a single server", lockCommand, (*stand).lockEtcd},
+		{lockCommand, "", (*trial).lockRun},
+		{"`etcdctl lock`, of a single server", lockCommand, (*trial).lockEtcd},
 	}
 }
 
 // measureLocks measures every installed implementation twice.
-func measureLocks(ctx context.Context, o *options, e *ensemble, f *figures) error {
-	return beside(ctx, o, e, "scripts/bench/locks/Locks.java", func(on stand) error {
-		order := lockRivals()
-		for _, r := range slices.Backward(lockRivals()) { // repeat in reverse to cancel out ordering bias
+func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/locks/Locks.java", func(on trial) error {
+		order := lockImpls()
+		for _, r := range slices.Backward(lockImpls()) { // repeat in reverse to cancel out ordering bias
 			order = append(order, r)
 		}
 		for i, r := range order {
@@ -81,21 +81,21 @@ func measureLocks(ctx context.Context, o *options, e *ensemble, f *figures) erro
 	})
 }
 
-func (s *stand) lockForeign(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
+func (s *trial) lockForeign(ctx context.Context, program, script string, flags ...string) ([]float64, error) {
 	v := make([]float64, 3)
 	return v, s.scan(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
 }
 
 // lockOurs measures the same as locks.py and Locks.java: one client without contention, a handover between two
 // clients, and contention among all.
-func (s *stand) lockOurs(ctx context.Context) ([]float64, error) {
+func (s *trial) lockOurs(ctx context.Context) ([]float64, error) {
 	var waits []float64
 	for _, clients := range []int{1, 2, s.consumers} {
 		var times []float64    // time to acquire once the lock is both free and requested; appended by the lock holder
 		var freed atomic.Int64 // time of the last release since start; also synchronizes access to times
 		start := time.Now()
 		s.consumers = clients
-		n, took, err := s.together(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+		n, took, err := s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 			return func(ctx context.Context) error {
 				began := time.Since(start)
 				h, err := recipes.Acquire(ctx, c, s.path, recipes.LockOptions{})
@@ -122,7 +122,7 @@ func (s *stand) lockOurs(ctx context.Context) ([]float64, error) {
 	return waits, nil
 }
 
-func (s *stand) lockRun(ctx context.Context) ([]float64, error) {
+func (s *trial) lockRun(ctx context.Context) ([]float64, error) {
 	zooctl, err := s.options.program(ctx, s.dir)
 	if err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (s *stand) lockRun(ctx context.Context) ([]float64, error) {
 	return s.lockCommands(ctx, zooctl, "-z", strings.Join(s.Servers, ","), "lock", "run", s.path, "--")
 }
 
-func (s *stand) lockEtcd(ctx context.Context) ([]float64, error) {
+func (s *trial) lockEtcd(ctx context.Context) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	url, err := startEtcd(ctx, s.dir)
@@ -141,10 +141,10 @@ func (s *stand) lockEtcd(ctx context.Context) ([]float64, error) {
 }
 
 // lockCommands measures a program that runs a command under a lock. The command is appended to argv.
-func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, error) {
+func (s *trial) lockCommands(ctx context.Context, argv ...string) ([]float64, error) {
 	argv = argv[:len(argv):len(argv)]
 	short := command{argv: append(argv, "true"), exact: true}
-	n, took, err := s.together(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
+	n, took, err := s.runConsumers(ctx, func(*ops.Conn) (func(context.Context) error, error) { // each process opens its own session
 		return func(ctx context.Context) error {
 			_, err := short.run(ctx, "", nil)
 			return err
@@ -166,7 +166,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 			}
 			defer h.stop()
 			if all = append(all, h); i == 0 {
-				err = h.runs()
+				err = h.waitForChild()
 				times[0] = append(times[0], time.Since(began).Seconds())
 			}
 			if err := errors.Join(err, pause(ctx, settleTime)); err != nil {
@@ -175,7 +175,7 @@ func (s *stand) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 		}
 		for i, pid := range []*int{&all[0].child, &all[1].pid} {
 			began = time.Now()
-			if err := errors.Join(kill(*pid), all[i+1].runs()); err != nil {
+			if err := errors.Join(kill(*pid), all[i+1].waitForChild()); err != nil {
 				return nil, err
 			}
 			times[i+1] = append(times[i+1], time.Since(began).Seconds())
@@ -210,7 +210,7 @@ func hold(ctx context.Context, argv []string) (*holder, error) {
 }
 
 // waitForChild blocks until the holder has started its child, and records the child's PID.
-func (h *holder) runs() error {
+func (h *holder) waitForChild() error {
 	_, err := fmt.Fscanln(h.out, &h.child)
 	return err
 }
@@ -236,13 +236,13 @@ func (r *results) lockTable(engines []string) string {
 			fmt.Fprintf(&b, " %s |", c.title)
 		}
 		b.WriteString("\n|" + strings.Repeat("---|", 1+len(lockColumns)) + "\n")
-		for _, rival := range lockRivals() {
+		for _, rival := range lockImpls() {
 			if len(r.values[e][rival.title+lockColumns[0].title]) == 0 {
 				rival.title += ": not installed"
 			}
 			fmt.Fprintf(&b, "| %s |", rival.title)
 			for _, c := range lockColumns {
-				got, ours := r.values[e][rival.title+c.title], r.values[e][rival.to+c.title]
+				got, ours := r.values[e][rival.title+c.title], r.values[e][rival.baseline+c.title]
 				b.WriteString(" " + cell(got))
 				if len(got) > 0 && len(ours) > 0 {
 					b.WriteString(", × " + ratioOf(valuesOf(got), valuesOf(ours)))

@@ -14,7 +14,7 @@ func TestLockTable(t *testing.T) {
 	if got := r.lockTable([]string{embedded}); got != "" {
 		t.Errorf("of nothing: %q", got)
 	}
-	f := &figures{title: embedded}
+	f := &sampleSet{title: embedded}
 	for title, ms := range map[string]float64{lockLibrary: 2, "kazoo's Lock": 5} {
 		f.add(title+lockColumns[0].title, seconds, ms/1000)
 	}
@@ -30,7 +30,7 @@ func TestLockTable(t *testing.T) {
 // TestLocks measures the library on real servers, and a command that has no lock.
 func TestLocks(t *testing.T) {
 	e := &ensemble{Status: localcluster.Status{Servers: strings.Split(clustertest.Start(t, 3), ",")}}
-	s := &stand{ensemble: e, path: "/l", consumers: 2, length: 50 * time.Millisecond}
+	s := &trial{ensemble: e, path: "/l", consumers: 2, duration: 50 * time.Millisecond}
 	got, err := s.lockOurs(t.Context())
 	if err != nil || len(got) != 3 || min(got[0], got[1], got[2]) <= 0 {
 		t.Errorf("%v, %v", got, err)
@@ -40,7 +40,7 @@ func TestLocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer h.stop()
-	if err := h.runs(); err != nil || h.child != h.pid { // env becomes its command
+	if err := h.waitForChild(); err != nil || h.child != h.pid { // env becomes its command
 		t.Errorf("%+v, %v", h, err)
 	}
 	if err := kill(h.child); err != nil {

@@ -79,10 +79,10 @@ const (
 )
 
 func parts() []string {
-	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partFixtures}, apart()...)
+	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partFixtures}, optInParts()...)
 }
 
-func apart() []string {
+func optInParts() []string {
 	return []string{partQueues, partWatch, partBarrier, partLocks, partJobs, partKeys, partTrees, partWalks, partWorkers, partLatency, partDisk, partProxy, partSummary, partScale, partHostile, partIdle}
 }
 
@@ -148,19 +148,19 @@ func parse(args []string) (options, error) {
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
 		return o, errors.New("-readme wants both engines: it does not go with -engines")
 	}
-	return o, o.wholeSections()
+	return o, o.checkWholeSections()
 }
 
 // wants reports whether a part is to be measured.
 func (o *options) wants(part string) bool {
-	return (o.only == nil && !slices.Contains(apart(), part)) || slices.Contains(o.only, part)
+	return (o.only == nil && !slices.Contains(optInParts(), part)) || slices.Contains(o.only, part)
 }
 
 // wantsAny reports whether one of several parts is to be measured.
 func (o *options) wantsAny(parts ...string) bool { return slices.ContainsFunc(parts, o.wants) }
 
 // bench runs the selected measurements, and prints the results or writes them to the -readme file.
-func bench(ctx context.Context, o options, out, talk io.Writer) error {
+func bench(ctx context.Context, o options, out, stderr io.Writer) error {
 	wanted := slices.DeleteFunc(sections(), func(s section) bool { return !o.wantsAny(s.parts...) })
 	if o.readme != "" { // fail before measuring if the results cannot be written
 		for _, s := range wanted {
@@ -170,7 +170,7 @@ func bench(ctx context.Context, o options, out, talk io.Writer) error {
 		}
 	}
 	for _, s := range wanted {
-		text, err := s.measure(ctx, &o, talk)
+		text, err := s.measure(ctx, &o, stderr)
 		if err == nil && o.readme != "" {
 			err = replaceFigures(o.readme, s.name(), text)
 		} else if err == nil {
@@ -184,16 +184,16 @@ func bench(ctx context.Context, o options, out, talk io.Writer) error {
 }
 
 // measureAll measures all engines in turn, for a number of rounds.
-func measureAll(ctx context.Context, o *options, res *results, talk io.Writer, measure part) error {
+func measureAll(ctx context.Context, o *options, res *results, stderr io.Writer, measure part) error {
 	for round := range o.rounds {
 		for _, engine := range o.engines {
 			began := time.Now()
-			got, err := measure.of(ctx, o, engine)
+			got, err := measure.runOn(ctx, o, engine)
 			if err != nil {
 				return fmt.Errorf("%s, round %d: %w", engine, round+1, causeOf(ctx, err))
 			}
 			res.add(engine, got)
-			fmt.Fprintf(talk, "round %d of %d: %s measured in %.0f s\n", round+1, o.rounds, got.title, time.Since(began).Seconds())
+			fmt.Fprintf(stderr, "round %d of %d: %s measured in %.0f s\n", round+1, o.rounds, got.title, time.Since(began).Seconds())
 		}
 	}
 	return nil

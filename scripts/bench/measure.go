@@ -19,8 +19,8 @@ const (
 	apache   = "apache"
 )
 
-// size is the number of servers of an ensemble.
-const size = 3
+// ensembleSize is the number of servers of an ensemble.
+const ensembleSize = 3
 
 // idleTime is the pause between the load and the measurement of memory. The peak would penalize the faster
 // engine, which gets more load.
@@ -48,7 +48,7 @@ type ensemble struct {
 func start(ctx context.Context, engine, dist string) (*ensemble, error) {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
-	spec := localcluster.Spec{Size: size, Engine: engine}
+	spec := localcluster.Spec{Size: ensembleSize, Engine: engine}
 	if engine == apache {
 		spec.Dist = dist
 	}
@@ -109,10 +109,10 @@ func (e *ensemble) roles() (leader, follower localcluster.NodeStatus, err error)
 }
 
 // part is a benchmark that needs a dedicated ensemble.
-type part func(ctx context.Context, o *options, e *ensemble, f *figures) error
+type part func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error
 
 // runOn starts an ensemble with the given engine, runs the benchmark once and returns its samples.
-func (measure part) of(ctx context.Context, o *options, engine string) (_ *figures, err error) {
+func (measure part) runOn(ctx context.Context, o *options, engine string) (_ *sampleSet, err error) {
 	e, err := start(ctx, engine, o.dist)
 	if err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (measure part) of(ctx context.Context, o *options, engine string) (_ *figur
 		}
 		err = errors.Join(err, e.down())
 	}()
-	f := &figures{title: e.title()}
+	f := &sampleSet{title: e.title()}
 	if engine == apache {
 		if f.runtime, err = javaVersion(ctx); err != nil {
 			return nil, err
@@ -133,13 +133,13 @@ func (measure part) of(ctx context.Context, o *options, engine string) (_ *figur
 }
 
 // measureBasics measures start, memory and failover.
-func measureBasics(ctx context.Context, o *options, e *ensemble, f *figures) error {
+func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
 	if o.wants(partMemory) {
 		if err := e.memory(f, "memory (PSS) when ready"); err != nil {
 			return err
 		}
-		if err := e.underLoad(ctx, o, new(figures)); err != nil {
+		if err := e.underLoad(ctx, o, new(sampleSet)); err != nil {
 			return err
 		}
 		if err := pause(ctx, idleTime); err != nil {
@@ -160,8 +160,8 @@ func measureBasics(ctx context.Context, o *options, e *ensemble, f *figures) err
 }
 
 // underLoad measures each operation with the batching client, and leaves an empty tree.
-func (e *ensemble) underLoad(ctx context.Context, o *options, f *figures) error {
-	g, err := newGenerator(ctx, e.Servers, shape{connections, inFlight})
+func (e *ensemble) underLoad(ctx context.Context, o *options, f *sampleSet) error {
+	g, err := newGenerator(ctx, e.Servers, loadShape{connections, inFlight})
 	if err != nil {
 		return err
 	}

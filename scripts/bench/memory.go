@@ -15,7 +15,7 @@ import (
 //
 // The embedded servers share their program's pages with this process, which lowers their PSS. This process's
 // share is added, which overestimates.
-func (e *ensemble) memory(f *figures, row string) error {
+func (e *ensemble) memory(f *sampleSet, row string) error {
 	total, err := e.footprint()
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func (e *ensemble) footprint() (int64, error) {
 func (e *ensemble) cpuTime() (time.Duration, error) {
 	total := time.Duration(0)
 	for _, n := range e.Nodes {
-		own, err := workedBy(n.PID)
+		own, err := processCPUTime(n.PID)
 		if err != nil {
 			return 0, err
 		}
@@ -78,7 +78,7 @@ func (e *ensemble) cpuTime() (time.Duration, error) {
 }
 
 // processCPUTime returns the CPU time that a process has used.
-func workedBy(pid int) (time.Duration, error) {
+func processCPUTime(pid int) (time.Duration, error) {
 	fields, err := statOf(pid)
 	if err != nil {
 		return 0, err

@@ -55,9 +55,9 @@ const (
 
 // measureProxy compares the throughput of Apache ZooKeeper with and without the proxy. HAProxy, which decodes
 // nothing, shows the cost of any extra hop.
-func measureProxy(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
+func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
 	var r results
-	compare := func(ctx context.Context, o *options, e *ensemble, _ *figures) error {
+	compare := func(ctx context.Context, o *options, e *ensemble, _ *sampleSet) error {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		p, err := startProxy(ctx, b, strings.Join(e.Servers, ","))
@@ -69,19 +69,19 @@ func measureProxy(ctx context.Context, o *options, talk io.Writer, b *testbed) (
 		if err != nil {
 			return err
 		}
-		ways := []way{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
+		routes := []route{{throughProxy, p.Listen}, {direct, e.Servers}, {throughHAProxy, haproxy}}
 		for round := range o.rounds {
-			for _, sh := range []shape{{connections, inFlight}, {1, 1}} {
-				if err := loadInTurn(ctx, o, ways, sh, &r); err != nil {
+			for _, sh := range []loadShape{{connections, inFlight}, {1, 1}} {
+				if err := loadInTurn(ctx, o, routes, sh, &r); err != nil {
 					return err
 				}
 			}
-			slices.Reverse(ways)
-			fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+			slices.Reverse(routes)
+			fmt.Fprintf(stderr, "round %d of %d\n", round+1, o.rounds)
 		}
 		return nil
 	}
-	f, err := warmed(compare).of(ctx, o, apache)
+	f, err := warmed(compare).runOn(ctx, o, apache)
 	if err != nil {
 		return "", err
 	}
@@ -89,16 +89,16 @@ func measureProxy(ctx context.Context, o *options, talk io.Writer, b *testbed) (
 		r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct})), nil
 }
 
-type way struct {
+type route struct {
 	title   string
 	servers []string
 }
 
 // loadInTurn measures each operation on all routes before the next operation, so that ratios compare runs
 // that are close in time.
-func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *results) error {
+func loadInTurn(ctx context.Context, o *options, routes []route, sh loadShape, r *results) error {
 	var generators []*generator
-	for _, w := range ways {
+	for _, w := range routes {
 		g, err := newGenerator(ctx, w.servers, sh)
 		if err != nil {
 			return err
@@ -112,7 +112,7 @@ func loadInTurn(ctx context.Context, o *options, ways []way, sh shape, r *result
 			if err != nil {
 				return err
 			}
-			f := &figures{title: ways[i].title}
+			f := &sampleSet{title: routes[i].title}
 			f.add(fmt.Sprintf("%s, %d in flight", op, sh.workers), perSecond, t.rate(), t.p50(), t.p99())
 			r.add(f.title, f)
 		}
@@ -188,7 +188,7 @@ func readDistinctPaths(ctx context.Context, addr string) error {
 		for n := first; n < first+batch; n++ {
 			frames = append(frames, wire.Frame(&wire.RequestHeader{Xid: int32(n + 1), Op: wire.OpExists}, &wire.PathWatchRequest{Path: nthPath(n)})...)
 		}
-		err := s.nc.SetDeadline(time.Now().Add(s.waits()))
+		err := s.nc.SetDeadline(time.Now().Add(s.timeout()))
 		if err == nil {
 			_, err = s.nc.Write(frames)
 		}

@@ -23,50 +23,50 @@ const queueItems = 4000
 var consumers = []int{1, 4, 16, 64}
 
 // queueImpl is a queue consumer implementation to measure.
-type rival struct {
+type queueImpl struct {
 	title  string
 	layout queue.Layout
-	pops   func(s *stand, ctx context.Context) (int, time.Duration, error)
+	pops   func(s *trial, ctx context.Context) (int, time.Duration, error)
 }
 
 // trial is the environment in which one implementation is measured: an ensemble, a znode path and the load
 // parameters.
-type stand struct {
+type trial struct {
 	*ensemble
 	options   *options
 	path      string
 	consumers int
-	length    time.Duration
+	duration  time.Duration
 	dir       string // scratch directory
 	classes   string // Java classpath
 }
 
 const (
-	rivalOurs   = "zooctl: claimed, then done"
-	rivalRacing = "racing for the head: read, then deleted"
+	titleZooctlQueue = "zooctl: claimed, then done"
+	titleRacingQueue = "racing for the head: read, then deleted"
 )
 
-func rivals() []rival {
-	return []rival{
-		{rivalOurs, queue.Kazoo, (*stand).ours},
-		{rivalRacing, queue.Plain, (*stand).racing},
-		{"kazoo's LockingQueue: claimed, then done", queue.Kazoo, func(s *stand, ctx context.Context) (int, time.Duration, error) {
+func queueImpls() []queueImpl {
+	return []queueImpl{
+		{titleZooctlQueue, queue.Kazoo, (*trial).consumeWithZooctl},
+		{titleRacingQueue, queue.Plain, (*trial).racing},
+		{"kazoo's LockingQueue: claimed, then done", queue.Kazoo, func(s *trial, ctx context.Context) (int, time.Duration, error) {
 			return s.run(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "locking")
 		}},
-		{"kazoo's Queue: read, then deleted", queue.KazooQueue, func(s *stand, ctx context.Context) (int, time.Duration, error) {
+		{"kazoo's Queue: read, then deleted", queue.KazooQueue, func(s *trial, ctx context.Context) (int, time.Duration, error) {
 			return s.run(ctx, ".cache/venv/bin/python", "scripts/bench/queues/queues.py", "simple")
 		}},
-		{"Curator's SimpleDistributedQueue: read, then deleted", queue.Plain, func(s *stand, ctx context.Context) (int, time.Duration, error) {
+		{"Curator's SimpleDistributedQueue: read, then deleted", queue.Plain, func(s *trial, ctx context.Context) (int, time.Duration, error) {
 			return s.run(ctx, "java", "Queues", "", "-XX:TieredStopAtLevel=1", "-cp", s.classes)
 		}},
 	}
 }
 
 // measureQueues has each implementation drain a queue, with increasing numbers of consumers.
-func measureQueues(ctx context.Context, o *options, e *ensemble, f *figures) error {
-	return beside(ctx, o, e, "scripts/bench/queues/Queues.java", func(on stand) error {
+func measureQueues(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
+	return withJavaClient(ctx, o, e, "scripts/bench/queues/Queues.java", func(on trial) error {
 		for _, n := range consumers {
-			for _, r := range rivals() {
+			for _, r := range queueImpls() {
 				s := &on
 				s.path, s.consumers = fmt.Sprintf("/queue-%d", len(f.all)), n
 				if err := s.fill(ctx, r.layout); err != nil {
@@ -88,7 +88,7 @@ func measureQueues(ctx context.Context, o *options, e *ensemble, f *figures) err
 
 // withJavaClient compiles the Java source against Curator and ZooKeeper's client, and calls measure with a
 // trial whose classpath contains the result.
-func beside(ctx context.Context, o *options, e *ensemble, source string, measure func(stand) error) (err error) {
+func withJavaClient(ctx context.Context, o *options, e *ensemble, source string, measure func(trial) error) (err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
 		return err
@@ -98,14 +98,14 @@ func beside(ctx context.Context, o *options, e *ensemble, source string, measure
 	if out, err := exec.CommandContext(ctx, "javac", "-nowarn", "-d", dir, "-cp", path, source).CombinedOutput(); err != nil {
 		return fmt.Errorf("javac: %w: %s", err, bytes.TrimSpace(out))
 	}
-	return measure(stand{ensemble: e, options: o, length: o.duration, dir: dir, classes: path})
+	return measure(trial{ensemble: e, options: o, duration: o.duration, dir: dir, classes: path})
 }
 
-func (s *stand) dial(ctx context.Context, i int) (*ops.Conn, error) {
+func (s *trial) dial(ctx context.Context, i int) (*ops.Conn, error) {
 	return ops.Dial(ctx, ops.Config{Servers: []string{s.Servers[i%len(s.Servers)]}, SessionTimeout: time.Minute, ConnectTimeout: ensembleTimeout})
 }
 
-func (s *stand) fill(ctx context.Context, l queue.Layout) error {
+func (s *trial) fill(ctx context.Context, l queue.Layout) error {
 	c, err := s.dial(ctx, 0)
 	if err != nil {
 		return err
@@ -122,7 +122,7 @@ func (s *stand) fill(ctx context.Context, l queue.Layout) error {
 	return err
 }
 
-func (s *stand) clear(ctx context.Context) error {
+func (s *trial) clear(ctx context.Context) error {
 	c, err := s.dial(ctx, 0)
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (s *stand) clear(ctx context.Context) error {
 // runConsumers opens a session for each consumer and passes it to begin. The consumers then call their f
 // concurrently in a loop, until the time is up or the queue is empty. It returns the number of successful
 // calls and the elapsed time.
-func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
+func (s *trial) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
 	for i := range s.consumers {
 		c, err := s.dial(ctx, i)
@@ -156,7 +156,7 @@ func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(cont
 	began := time.Now()
 	for i, take := range takers {
 		wg.Go(func() { // exits when the time is up
-			for time.Since(began) < s.length {
+			for time.Since(began) < s.duration {
 				if errs[i] = take(ctx); errs[i] != nil {
 					break
 				}
@@ -173,11 +173,11 @@ func (s *stand) together(ctx context.Context, begin func(*ops.Conn) (f func(cont
 	for _, n := range counts {
 		sum += n
 	}
-	return sum, slices.Max(ends), firstOf(errs)
+	return sum, slices.Max(ends), firstError(errs)
 }
 
-func (s *stand) ours(ctx context.Context) (int, time.Duration, error) {
-	return s.together(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+func (s *trial) consumeWithZooctl(ctx context.Context) (int, time.Duration, error) {
+	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		q, err := queue.Open(c, queue.Place{Path: s.path})
 		if err != nil {
 			return nil, err
@@ -194,8 +194,8 @@ func (s *stand) ours(ctx context.Context) (int, time.Duration, error) {
 }
 
 // racing is ZooKeeper's own recipe: each consumer lists the queue and tries the items in order.
-func (s *stand) racing(ctx context.Context) (int, time.Duration, error) {
-	return s.together(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
+func (s *trial) racing(ctx context.Context) (int, time.Duration, error) {
+	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		return func(ctx context.Context) error {
 			names, _, err := c.Children(ctx, s.path)
 			if err != nil {
@@ -217,24 +217,24 @@ func (s *stand) racing(ctx context.Context) (int, time.Duration, error) {
 
 // run runs a client written in another language, which prints the number of items consumed and the elapsed
 // seconds.
-func (s *stand) run(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
+func (s *trial) run(ctx context.Context, program, script, kind string, flags ...string) (n int, took time.Duration, err error) {
 	var seconds float64
 	err = s.scan(ctx, []any{&n, &seconds}, program, script, kind, flags...)
 	return n, time.Duration(seconds * float64(time.Second)), err
 }
 
 // scan runs a client in another language and reads the numbers that it prints.
-func (s *stand) scan(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
-	args := append(flags, script, strings.Join(s.Servers, ","), s.path, fmt.Sprint(s.consumers), fmt.Sprint(s.length.Seconds()))
+func (s *trial) scan(ctx context.Context, numbers []any, program, script, kind string, flags ...string) error {
+	args := append(flags, script, strings.Join(s.Servers, ","), s.path, fmt.Sprint(s.consumers), fmt.Sprint(s.duration.Seconds()))
 	if kind != "" {
 		args = append(args, kind)
 	}
-	var talk bytes.Buffer
+	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Stderr = &talk
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return fmt.Errorf("%w: %s", err, bytes.TrimSpace(talk.Bytes()))
+		return fmt.Errorf("%w: %s", err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	if _, err := fmt.Sscan(string(out), numbers...); err != nil {
 		return fmt.Errorf("%s printed %q", program, out)
@@ -255,7 +255,7 @@ func (r *results) queueTable(engines []string) string {
 			fmt.Fprintf(&b, " %d consumers |", n)
 		}
 		b.WriteString("\n|" + strings.Repeat("---|", 1+len(consumers)) + "\n")
-		for _, rival := range rivals() {
+		for _, rival := range queueImpls() {
 			fmt.Fprintf(&b, "| %s |", rival.title)
 			for _, n := range consumers {
 				fmt.Fprintf(&b, " %s |", cell(r.values[e][label(rival.title, n)]))
@@ -264,7 +264,7 @@ func (r *results) queueTable(engines []string) string {
 		}
 		b.WriteString("| the first to the second |")
 		for _, n := range consumers {
-			fmt.Fprintf(&b, " %s |", ratioOf(valuesOf(r.values[e][label(rivalOurs, n)]), valuesOf(r.values[e][label(rivalRacing, n)])))
+			fmt.Fprintf(&b, " %s |", ratioOf(valuesOf(r.values[e][label(titleZooctlQueue, n)]), valuesOf(r.values[e][label(titleRacingQueue, n)])))
 		}
 		b.WriteString("\n")
 	}

@@ -21,10 +21,10 @@ type rawSession struct {
 
 // connect opens or resumes the session, and replaces an expired one.
 func (r *rawSession) connect(ctx context.Context) error {
-	if err := r.plain(ctx); err != nil {
+	if err := r.dial(ctx); err != nil {
 		return err
 	}
-	if err := r.nc.SetDeadline(time.Now().Add(r.waits())); err != nil {
+	if err := r.nc.SetDeadline(time.Now().Add(r.timeout())); err != nil {
 		return err
 	}
 	session, err := r.nc.Hello(wire.ConnectRequest{
@@ -36,22 +36,22 @@ func (r *rawSession) connect(ctx context.Context) error {
 	return err
 }
 
-// plain connects without opening a session.
-func (r *rawSession) plain(ctx context.Context) (err error) {
-	r.nc, err = raw.Dial(ctx, r.addr, r.waits())
+// dial connects without opening a session.
+func (r *rawSession) dial(ctx context.Context) (err error) {
+	r.nc, err = raw.Dial(ctx, r.addr, r.timeout())
 	return err
 }
 
 // call sends a request and returns the code of its reply.
 func (r *rawSession) call(op wire.Op, request wire.Record) (wire.Code, error) {
-	if err := r.nc.SetDeadline(time.Now().Add(r.waits())); err != nil {
+	if err := r.nc.SetDeadline(time.Now().Add(r.timeout())); err != nil {
 		return 0, err
 	}
 	reply, err := r.nc.Call(op, request, nil)
 	return reply.Err, err
 }
 
-func (r *rawSession) waits() time.Duration { return cmp.Or(r.answerTimeout, answerTime) }
+func (r *rawSession) timeout() time.Duration { return cmp.Or(r.answerTimeout, defaultReplyTimeout) }
 
 // closeSession closes the session if it is connected, which deletes its ephemeral znodes.
 func (r *rawSession) closeSession() {

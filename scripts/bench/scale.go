@@ -29,14 +29,14 @@ const firings = 5
 type scale struct {
 	e    *ensemble
 	o    *options
-	f    *figures
+	f    *sampleSet
 	conn *zk.Conn // connected to the leader
 	load *loader
 	next int // counter for naming probe znodes
 }
 
 // measureScale measures latency while the ensemble's state grows.
-func measureScale(ctx context.Context, o *options, e *ensemble, f *figures) error {
+func measureScale(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	leader, _, err := e.roles()
 	if err != nil {
 		return err
@@ -55,13 +55,13 @@ func measureScale(ctx context.Context, o *options, e *ensemble, f *figures) erro
 			return err
 		}
 	}
-	return errors.Join(s.crowds(ctx), s.trees(ctx))
+	return errors.Join(s.measureSessions(ctx), s.trees(ctx))
 }
 
-// crowds measures with many sessions, and with many watches on one znode.
-func (s *scale) crowds(ctx context.Context) error {
-	c := newCrowd(s.e.Servers, "/scale/watched")
-	defer c.leave()
+// measureSessions measures with many sessions, and with many watches on one znode.
+func (s *scale) measureSessions(ctx context.Context) error {
+	c := newSessionPool(s.e.Servers, "/scale/watched")
+	defer c.close()
 	for _, part := range []int{scaleFactor, 1} {
 		if err := c.grow(ctx, manySessions/part); err != nil {
 			return fmt.Errorf("%d sessions: %w", manySessions/part, err)
@@ -78,7 +78,7 @@ func (s *scale) crowds(ctx context.Context) error {
 
 // fire triggers all watches on one znode several times. It records the time from the first write to the last
 // event, divided by the number of watches.
-func (s *scale) fire(ctx context.Context, c *crowd, watches int) error {
+func (s *scale) fire(ctx context.Context, c *sessionPool, watches int) error {
 	at := label("watches on one znode", watches)
 	var times []float64
 	for range firings {
@@ -90,7 +90,7 @@ func (s *scale) fire(ctx context.Context, c *crowd, watches int) error {
 				return err
 			}
 		}
-		events := c.expect()
+		events := c.expectedEvents()
 		began := time.Now()
 		if err := create(s.conn, s.child("/scale/watched"), nil); err != nil {
 			return err
@@ -133,7 +133,7 @@ func (s *scale) trees(ctx context.Context) error {
 			return err
 		}
 		if st.what != "znodes" {
-			if err := s.median(ctx, "create there"+at, func() error { return create(s.conn, s.child(st.below), nil) }); err != nil {
+			if err := s.recordMedian(ctx, "create there"+at, func() error { return create(s.conn, s.child(st.below), nil) }); err != nil {
 				return err
 			}
 		}
@@ -144,21 +144,21 @@ func (s *scale) trees(ctx context.Context) error {
 // probe measures one set and one get of the same znode.
 func (s *scale) probe(ctx context.Context, at string) error {
 	value := make([]byte, valueSize)
-	err := s.median(ctx, "set"+at, func() error {
+	err := s.recordMedian(ctx, "set"+at, func() error {
 		_, err := s.conn.Set("/scale/probe", value, -1)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	return s.median(ctx, "get"+at, func() error {
+	return s.recordMedian(ctx, "get"+at, func() error {
 		_, _, err := s.conn.Get("/scale/probe")
 		return err
 	})
 }
 
 // recordMedian calls f repeatedly and records its median latency, excluding a warm-up period.
-func (s *scale) median(ctx context.Context, row string, f func() error) error {
+func (s *scale) recordMedian(ctx context.Context, row string, f func() error) error {
 	var times []time.Duration
 	began := time.Now()
 	for warm := s.o.duration / 4; time.Since(began) < warm+s.o.duration/2; {
@@ -206,7 +206,7 @@ func (r *results) scaleTable(engines []string) string {
 	for _, row := range r.rows {
 		what, size, _ := strings.Cut(row, " | ")
 		kind, count, _ := strings.Cut(size, " | ")
-		small := r.smaller(what, kind, count)
+		small := r.smallerRow(what, kind, count)
 		if small == "" {
 			continue
 		}
@@ -228,7 +228,7 @@ func (r *results) scaleTable(engines []string) string {
 }
 
 // smallerRow returns the name of the corresponding row for count/100, or "" if there is none.
-func (r *results) smaller(what, kind, count string) string {
+func (r *results) smallerRow(what, kind, count string) string {
 	head, ok := strings.CutSuffix(count, "00")
 	if row := what + " | " + kind + " | " + head; ok && slices.Contains(r.rows, row) {
 		return row

@@ -13,7 +13,7 @@ func TestScaleTable(t *testing.T) {
 		engine    string
 		few, many float64
 	}{{embedded, 0.001, 0.0012}, {apache, 0.002, 0.006}} {
-		fs := &figures{title: f.engine}
+		fs := &sampleSet{title: f.engine}
 		fs.add("set"+label("znodes", 10_000), seconds, f.few)
 		fs.add("set"+label("znodes", 1_000_000), seconds, f.many)
 		r.add(f.engine, fs)
@@ -38,8 +38,8 @@ func TestCrowd(t *testing.T) {
 	if err := create(conn, "/w", nil); err != nil {
 		t.Fatal(err)
 	}
-	c := newCrowd([]string{server}, "/w")
-	defer c.leave()
+	c := newSessionPool([]string{server}, "/w")
+	defer c.close()
 	for _, n := range []int{3, 20} {
 		if err := c.grow(t.Context(), n); err != nil {
 			t.Fatal(err)
@@ -47,7 +47,7 @@ func TestCrowd(t *testing.T) {
 		if err := c.arm(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		events, had := c.expect(), c.events
+		events, had := c.expectedEvents(), c.events
 		if events-had != 2*n {
 			t.Errorf("%d sessions: %d events are expected", n, events-had)
 		}

@@ -22,30 +22,30 @@ func (s *section) name() string { return s.parts[0] }
 func sections() []section {
 	return []section{
 		{[]string{partClients}, measureClients},
-		{[]string{partLatency}, compared(latencyRounds, warmed(measureLatency), (*results).latencyTable)},
-		{[]string{partReady, partMemory, partFailover}, compared(0, measureBasics, (*results).table)},
-		{[]string{partIdle}, compared(0, measureIdle, (*results).table)},
-		{[]string{partScale}, compared(0, warmed(measureScale), (*results).scaleTable)},
-		{[]string{partHostile}, compared(1, measureHostile, (*results).hostileTable)},
-		{[]string{partCommands}, onBed(measureCommands)},
-		{[]string{partQueues}, compared(0, warmed(measureQueues), (*results).queueTable)},
-		{[]string{partBarrier}, compared(0, warmed(measureBarrier), (*results).table)},
-		{[]string{partLocks}, compared(0, warmed(measureLocks), (*results).lockTable)},
-		{[]string{partJobs}, onBed(measureJobs)},
+		{[]string{partLatency}, compareEngines(latencyRounds, warmed(measureLatency), (*results).latencyTable)},
+		{[]string{partReady, partMemory, partFailover}, compareEngines(0, measureBasics, (*results).table)},
+		{[]string{partIdle}, compareEngines(0, measureIdle, (*results).table)},
+		{[]string{partScale}, compareEngines(0, warmed(measureScale), (*results).scaleTable)},
+		{[]string{partHostile}, compareEngines(1, measureHostile, (*results).hostileTable)},
+		{[]string{partCommands}, withTestbed(measureCommands)},
+		{[]string{partQueues}, compareEngines(0, warmed(measureQueues), (*results).queueTable)},
+		{[]string{partBarrier}, compareEngines(0, warmed(measureBarrier), (*results).table)},
+		{[]string{partLocks}, compareEngines(0, warmed(measureLocks), (*results).lockTable)},
+		{[]string{partJobs}, withTestbed(measureJobs)},
 		{[]string{partWatch}, timed(measureWatches, watchHeading)},
-		{[]string{partTrees}, untimed(compared(treeRounds, measureTrees(100_000), (*results).treeTable))},
+		{[]string{partTrees}, untimed(compareEngines(treeRounds, measureTrees(100_000), (*results).treeTable))},
 		{[]string{partWalks}, untimed(measureWalks)},
-		{[]string{partWorkers}, onBed(measureWorkers)},
+		{[]string{partWorkers}, withTestbed(measureWorkers)},
 		{[]string{partKeys}, timed(measureKeys, keyHeading)},
 		{[]string{partDisk}, measureDisk},
-		{[]string{partProxy}, onBed(measureProxy)},
+		{[]string{partProxy}, withTestbed(measureProxy)},
 		{[]string{partFixtures}, measureFixtures},
-		{[]string{partSummary}, onBed(measureSummary)},
+		{[]string{partSummary}, withTestbed(measureSummary)},
 	}
 }
 
 // checkWholeSections rejects a -readme run that would measure only part of a table.
-func (o *options) wholeSections() error {
+func (o *options) checkWholeSections() error {
 	if o.readme == "" {
 		return nil
 	}
@@ -61,14 +61,14 @@ func (o *options) wholeSections() error {
 
 // compareEngines returns a measurement that alternates between the engines. If most is positive, it limits
 // the number of rounds.
-func compared(most int, measure part, table func(*results, []string) string) measurement {
-	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
+func compareEngines(most int, measure part, table func(*results, []string) string) measurement {
+	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		var r results
 		one := *o
 		if most > 0 {
 			one.rounds = min(o.rounds, most)
 		}
-		if err := measureAll(ctx, &one, &r, talk, measure); err != nil {
+		if err := measureAll(ctx, &one, &r, stderr, measure); err != nil {
 			return "", err
 		}
 		return machineLine(&one, &r) + "\n\n" + strings.TrimLeft(table(&r, o.engines), "\n"), nil
@@ -77,18 +77,18 @@ func compared(most int, measure part, table func(*results, []string) string) mea
 
 // untimed wraps a measurement that runs to completion regardless of -duration.
 func untimed(measure measurement) measurement {
-	return func(ctx context.Context, o *options, talk io.Writer) (string, error) {
+	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		one := *o
 		one.duration = 0
-		return measure(ctx, &one, talk)
+		return measure(ctx, &one, stderr)
 	}
 }
 
 // timed returns a measurement that renders the p50 and p99 times of commands on the embedded ensemble.
 // heading must contain a %d for the sample count, and end with the title of the first column.
 func timed(measure func(context.Context, *options, io.Writer, *testbed) ([]command, error), heading string) measurement {
-	return onBed(func(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
-		cmds, err := measure(ctx, o, talk, b)
+	return withTestbed(func(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
+		cmds, err := measure(ctx, o, stderr, b)
 		if err != nil {
 			return "", err
 		}

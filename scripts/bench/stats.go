@@ -18,8 +18,8 @@ const (
 	share                 // fraction of one CPU core
 )
 
-// figure is one measurement of one engine in one round.
-type figure struct {
+// sample is one measurement of one engine in one round.
+type sample struct {
 	row   string
 	unit  unit
 	value float64
@@ -27,14 +27,14 @@ type figure struct {
 }
 
 // sampleSet holds the samples of one engine in one round.
-type figures struct {
+type sampleSet struct {
 	title   string // engine name and version
 	runtime string // Java version, for Apache
-	all     []figure
+	all     []sample
 }
 
-func (f *figures) add(row string, u unit, v float64, notes ...time.Duration) {
-	f.all = append(f.all, figure{row, u, v, notes})
+func (f *sampleSet) add(row string, u unit, v float64, notes ...time.Duration) {
+	f.all = append(f.all, sample{row, u, v, notes})
 }
 
 // results holds the samples of all rounds, by engine.
@@ -42,16 +42,16 @@ type results struct {
 	rows   []string // row names in insertion order
 	titles map[string]string
 	java   string
-	values map[string]map[string][]figure // by engine and row, one for each round
+	values map[string]map[string][]sample // by engine and row, one for each round
 }
 
-func (r *results) add(engine string, f *figures) {
+func (r *results) add(engine string, f *sampleSet) {
 	if r.values == nil {
 		r.titles = make(map[string]string)
-		r.values = make(map[string]map[string][]figure)
+		r.values = make(map[string]map[string][]sample)
 	}
 	if r.values[engine] == nil {
-		r.values[engine] = make(map[string][]figure)
+		r.values[engine] = make(map[string][]sample)
 	}
 	r.titles[engine] = f.title
 	if f.runtime != "" {
@@ -98,7 +98,7 @@ func (r *results) table(engines []string) string {
 	return b.String()
 }
 
-func valuesOf(fs []figure) []float64 {
+func valuesOf(fs []sample) []float64 {
 	var all []float64
 	for _, f := range fs {
 		all = append(all, f.value)
@@ -107,7 +107,7 @@ func valuesOf(fs []figure) []float64 {
 }
 
 // cell formats the median over all rounds, followed by the medians of the notes.
-func cell(fs []figure) string {
+func cell(fs []sample) string {
 	if len(fs) == 0 {
 		return "–"
 	}
@@ -145,9 +145,9 @@ func ratioOf(a, b []float64) string {
 	case 0:
 		return "–"
 	case 1:
-		return number(all[0])
+		return formatRatio(all[0])
 	}
-	return fmt.Sprintf("**%s** (%s–%s)", number(median(all)), number(slices.Min(all)), number(slices.Max(all)))
+	return fmt.Sprintf("**%s** (%s–%s)", formatRatio(median(all)), formatRatio(slices.Min(all)), formatRatio(slices.Max(all)))
 }
 
 // median returns the median of values, or NaN if there are none.
@@ -171,8 +171,8 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[min(int(q*float64(len(sorted))), len(sorted)-1)]
 }
 
-// number formats a ratio with two significant digits.
-func number(x float64) string {
+// formatRatio formats a ratio with two significant digits.
+func formatRatio(x float64) string {
 	switch {
 	case math.IsNaN(x) || math.IsInf(x, 0):
 		return "–"

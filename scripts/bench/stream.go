@@ -41,7 +41,7 @@ func newStream(ctx context.Context, server string) (*stream, error) {
 }
 
 // runOne executes a task synchronously. No other request may be in flight.
-func (s *stream) one(t *task) error {
+func (s *stream) runOne(t *task) error {
 	code, err := s.call(t.op, t.body)
 	if err == nil && code != wire.CodeOK {
 		err = code
@@ -59,13 +59,13 @@ func (s *stream) run(next func(*worker) *task) error {
 	}
 	s.times, s.waiting = s.times[:0], s.waiting[:0]
 	for _, w := range s.workers {
-		w.turn = 0
-		s.ask(w, next)
+		w.started = 0
+		s.enqueue(w, next)
 	}
 	var frame []byte
 	var failure error
 	for len(s.waiting) > 0 {
-		if len(s.out) > 0 && !s.answered() {
+		if len(s.out) > 0 && !s.hasBufferedReply() {
 			if _, err := s.nc.Write(s.out); err != nil {
 				return err
 			}
@@ -82,13 +82,13 @@ func (s *stream) run(next func(*worker) *task) error {
 			next = func(*worker) *task { return nil }
 		}
 		s.times = append(s.times, time.Since(w.sent))
-		s.ask(w, next)
+		s.enqueue(w, next)
 	}
 	return failure
 }
 
 // hasBufferedReply reports whether a complete reply can be read without blocking.
-func (s *stream) answered() bool {
+func (s *stream) hasBufferedReply() bool {
 	if s.br.Buffered() < 4 {
 		return false
 	}
@@ -97,7 +97,7 @@ func (s *stream) answered() bool {
 }
 
 // enqueue appends the worker's next request, if any, to the output buffer.
-func (s *stream) ask(w *worker, next func(*worker) *task) {
+func (s *stream) enqueue(w *worker, next func(*worker) *task) {
 	t := next(w)
 	if t == nil {
 		return
@@ -109,7 +109,7 @@ func (s *stream) ask(w *worker, next func(*worker) *task) {
 	w.task = t
 	w.xid = h.Xid
 	w.sent = time.Now()
-	w.turn++
+	w.started++
 }
 
 // check verifies that frame is a successful reply to the worker's request.

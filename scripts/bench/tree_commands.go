@@ -25,15 +25,15 @@ const (
 
 // treeCommand is a program that reads or deletes a subtree.
 type treeCommand struct {
-	title  string
-	tree   string
-	znodes int
-	argv   []string
-	status int // expected exit code
-	own    bool
-	lines  bool // it prints at least a line for each znode
-	quick  bool // it only reads, and is short enough to be repeated
-	acls   bool // compare it with a client that only reads the ACLs
+	title    string
+	tree     string
+	znodes   int
+	argv     []string
+	status   int // expected exit code
+	isZooctl bool
+	lines    bool // it prints at least a line for each znode
+	quick    bool // it only reads, and is short enough to be repeated
+	acls     bool // compare it with a client that only reads the ACLs
 }
 
 // treeCommands returns the commands, each after its baseline.
@@ -42,7 +42,7 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 		if t.tree == "" {
 			t.tree, t.znodes = ownTree, znodes
 		}
-		t.own, t.argv = true, append(append([]string{zooctl, "-z", server}, args...), t.tree)
+		t.isZooctl, t.argv = true, append(append([]string{zooctl, "-z", server}, args...), t.tree)
 		return t
 	}
 	java := func(t treeCommand, args ...string) treeCommand {

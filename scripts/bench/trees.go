@@ -30,7 +30,7 @@ const memoryRow = ": memory"
 
 // measureTrees returns a part that runs commands which read or delete a subtree with a number of znodes.
 func measureTrees(znodes int) part {
-	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *figures) error {
+	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *sampleSet) error {
 		cmds := treeCommands(b.zooctl, zkCli(o.dist), b.server, znodes)
 		if err := growTrees(ctx, e, b.conn, cmds); err != nil {
 			return err
@@ -52,8 +52,8 @@ type treeBed struct {
 
 // atFollower connects all clients to the same follower. With random servers, some clients would get a cold
 // JVM and others a warm one.
-func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *figures) error) part {
-	return func(ctx context.Context, o *options, e *ensemble, f *figures) (err error) {
+func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *sampleSet) error) part {
+	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) (err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
 		if err != nil {
 			return err
@@ -77,7 +77,7 @@ func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *fi
 }
 
 // measure adds the rate and the peak memory of the command to f.
-func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *figures) (err error) {
+func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *sampleSet) (err error) {
 	var before time.Duration
 	if t.acls { // measure the baseline before and after, because Apache ZooKeeper speeds up over time
 		if before, err = readACLs(ctx, c, t.tree); err != nil {
@@ -105,7 +105,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *f
 		f.add(treeACLs, perSecond, 2*float64(t.znodes)/(before+after).Seconds())
 	}
 	f.add(t.title, perSecond, median(rates[warmUp:]))
-	if t.own && peak > 0 {
+	if t.isZooctl && peak > 0 {
 		f.add(t.title+memoryRow, memoryUse, float64(peak))
 	}
 	return nil
@@ -137,7 +137,7 @@ func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand
 }
 
 // aclsInFlight is the number of concurrent requests in readACLs.
-const aclsUnderWay = 64
+const aclsInFlight = 64
 
 // readACLs returns the time that a minimal client needs to read all ACLs in a subtree.
 func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, error) {
@@ -151,10 +151,10 @@ func readACLs(ctx context.Context, c *ops.Conn, path string) (time.Duration, err
 	}
 	g := &generator{streams: []*stream{s}}
 	defer g.close()
-	for range aclsUnderWay {
+	for range aclsInFlight {
 		s.workers = append(s.workers, &worker{})
 	}
-	took, err := g.each(ctx, func(*worker) *task {
+	took, err := g.runWorkers(ctx, func(*worker) *task {
 		if len(all) == 0 {
 			return nil
 		}

@@ -4,7 +4,7 @@ import "testing"
 
 func TestTreeTableComparesWithTheSameWork(t *testing.T) {
 	var r results
-	f := &figures{title: "embedded"}
+	f := &sampleSet{title: "embedded"}
 	for _, row := range []struct {
 		name string
 		rate float64

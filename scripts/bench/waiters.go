@@ -21,7 +21,7 @@ const (
 )
 
 // measureBarrier measures the time from the opening of a barrier until the last waiter has passed.
-func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *figures) error {
+func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *sampleSet) error {
 	all, err := e.sessions(ctx, waiters+1)
 	defer func() {
 		for _, c := range all {
@@ -33,7 +33,7 @@ func measureBarrier(ctx context.Context, _ *options, e *ensemble, f *figures) er
 	}
 	var times []float64
 	for range openings {
-		took, err := e.openFor(ctx, all[0], all[1:])
+		took, err := e.timeBarrierOpen(ctx, all[0], all[1:])
 		if err != nil {
 			return err
 		}
@@ -55,8 +55,8 @@ func (e *ensemble) sessions(ctx context.Context, n int) (all []*ops.Conn, err er
 	return all, nil
 }
 
-// openFor makes all sessions wait at a barrier, and then opens it.
-func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Conn) (time.Duration, error) {
+// timeBarrierOpen makes all sessions wait at a barrier, and then opens it.
+func (e *ensemble) timeBarrierOpen(ctx context.Context, opener *ops.Conn, all []*ops.Conn) (time.Duration, error) {
 	const path = "/barrier"
 	if err := barrier.Close(ctx, opener, path); err != nil {
 		return 0, err
@@ -80,7 +80,7 @@ func (e *ensemble) openFor(ctx context.Context, opener *ops.Conn, all []*ops.Con
 	began := time.Now()
 	err := barrier.Open(ctx, opener, path)
 	wg.Wait()
-	return time.Since(began), errors.Join(err, firstOf(errs))
+	return time.Since(began), errors.Join(err, firstError(errs))
 }
 
 // watches returns the total number of watches on all servers.

@@ -17,12 +17,12 @@ const (
 
 // measureWalks benchmarks subtree traversals on Apache ZooKeeper. All rounds use the same servers, after one
 // warm-up round.
-func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, error) {
+func measureWalks(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 	script := zkCli(o.dist)
 	if script == "" {
 		return "", errNoZkCli
 	}
-	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *figures) error {
+	f, err := atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *sampleSet) error {
 		err := growTrees(ctx, e, b.conn, []treeCommand{
 			{tree: ownTree, znodes: walkZnodes}, {tree: zkCliTree, znodes: walkZkCliZnodes},
 			{tree: "/trees/rest", znodes: mirrorZnodes - walkZnodes - walkZkCliZnodes},
@@ -34,7 +34,7 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 		for round := range o.rounds + 1 {
 			into := f
 			if round == 0 {
-				into = new(figures)
+				into = new(sampleSet)
 			}
 			if err := measureZkCliWalk(ctx, []string{script, "-server", b.server}, b.dir, into); err != nil {
 				return err
@@ -44,14 +44,14 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 					return err
 				}
 			}
-			fmt.Fprintf(talk, "round %d of %d\n", round, o.rounds)
+			fmt.Fprintf(stderr, "round %d of %d\n", round, o.rounds)
 		}
 		mirror := treeCommand{
-			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, own: true,
+			title: "`zooctl mirror --once`, 200,000 znodes, one run", znodes: mirrorZnodes, isZooctl: true,
 			argv: slices.Concat(ours, []string{"mirror", "--once", "/trees", filepath.Join(b.dir, "mirror")}),
 		}
 		return mirror.measure(ctx, b.conn, b.dir, f)
-	}).of(ctx, o, apache)
+	}).runOn(ctx, o, apache)
 	if err != nil {
 		return "", err
 	}
@@ -62,7 +62,7 @@ func measureWalks(ctx context.Context, o *options, talk io.Writer) (string, erro
 
 // measureZkCliWalk measures 'zkCli.sh ls -R'. It subtracts JVM startup time, which would distort the rate for
 // zkCli.sh's smaller subtree.
-func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *figures) error {
+func measureZkCliWalk(ctx context.Context, zkCli []string, dir string, f *sampleSet) error {
 	idle := treeCommand{title: treeList, argv: slices.Concat(zkCli, []string{"ls", "-R", "/zookeeper/config"})}
 	start, _, err := idle.run(ctx, dir)
 	if err != nil {
@@ -85,7 +85,7 @@ func walkCommands(zooctl []string) []treeCommand {
 	}
 	for i := range all {
 		t := &all[i]
-		t.own, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{ownTree})
+		t.isZooctl, t.znodes, t.argv = true, walkZnodes, slices.Concat(zooctl, t.argv, []string{ownTree})
 	}
 	return all
 }

@@ -19,7 +19,7 @@ const (
 
 // warmed returns a part that warms up the servers before it runs measure.
 func warmed(measure part) part {
-	return func(ctx context.Context, o *options, e *ensemble, f *figures) error {
+	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		if _, err := e.warmUp(ctx, o); err != nil {
 			return err
 		}
@@ -33,7 +33,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	if o.cold {
 		return nil, nil
 	}
-	g, err := newGenerator(ctx, e.Servers, shape{connections, inFlight})
+	g, err := newGenerator(ctx, e.Servers, loadShape{connections, inFlight})
 	if err != nil {
 		return nil, err
 	}
@@ -59,8 +59,8 @@ func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, e
 		return 0, err
 	}
 	for _, op := range []operation{opCreate, opSet, opGet, opDelete} {
-		_, err := g.each(ctx, func(w *worker) *task {
-			if w.turn >= warmZnodes {
+		_, err := g.runWorkers(ctx, func(w *worker) *task {
+			if w.started >= warmZnodes {
 				return nil
 			}
 			return g.next(w, op)

@@ -30,7 +30,7 @@ type watcher struct {
 // measureWatches measures the time from sending a write until a watching program prints it. zooctl and kazoo
 // use the embedded ensemble, and etcdctl uses one etcd server. All watchers run at the same time, and the
 // writes go to them round-robin.
-func measureWatches(ctx context.Context, o *options, talk io.Writer, b *testbed) ([]command, error) {
+func measureWatches(ctx context.Context, o *options, stderr io.Writer, b *testbed) ([]command, error) {
 	all := []*watcher{
 		{command: command{title: "`zooctl watch --values`", argv: []string{b.zooctl, "-z", b.servers, "watch", "--values", "/bench-zooctl"}}, write: setter(b.conn, "/bench-zooctl")},
 		{command: command{title: "kazoo's DataWatch", argv: []string{".cache/venv/bin/python", "scripts/bench/watches/watch.py", b.servers, "/bench-kazoo"}}, write: setter(b.conn, "/bench-kazoo")},
@@ -42,7 +42,7 @@ func measureWatches(ctx context.Context, o *options, talk io.Writer, b *testbed)
 	}
 	etcd, err := startEtcd(ctx, b.dir)
 	if err != nil {
-		fmt.Fprintln(talk, "etcd is not measured:", err)
+		fmt.Fprintln(stderr, "etcd is not measured:", err)
 	} else {
 		all = append(all, &watcher{
 			command: command{title: "`etcdctl watch`, of a single server", argv: etcdctl(etcd, "watch", etcdKey)},

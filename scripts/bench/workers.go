@@ -40,8 +40,8 @@ type workLoad struct {
 }
 
 // measureWorkers compares queue and pool workers with xargs and GNU parallel.
-func measureWorkers(ctx context.Context, o *options, talk io.Writer, b *testbed) (string, error) {
-	far, err := distant(ctx, b.servers)
+func measureWorkers(ctx context.Context, o *options, stderr io.Writer, b *testbed) (string, error) {
+	far, err := withLatency(ctx, b.servers)
 	if err != nil {
 		return "", err
 	}
@@ -50,7 +50,7 @@ func measureWorkers(ctx context.Context, o *options, talk io.Writer, b *testbed)
 	}
 	var r results
 	for round := range o.rounds {
-		f := new(figures)
+		f := new(sampleSet)
 		for i, load := range b.workLoads(far, o.duration) {
 			rate, cost, err := load.measure(ctx, fmt.Sprintf("/work-%d-%d", round, i))
 			if err != nil {
@@ -60,9 +60,9 @@ func measureWorkers(ctx context.Context, o *options, talk io.Writer, b *testbed)
 			f.add(load.title+costRow, seconds, cost.Seconds())
 		}
 		r.add(embedded, f)
-		fmt.Fprintf(talk, "round %d of %d\n", round+1, o.rounds)
+		fmt.Fprintf(stderr, "round %d of %d\n", round+1, o.rounds)
 	}
-	weights, err := b.workerWeights(ctx)
+	weights, err := b.workerFootprints(ctx)
 	return machineLine(o, &r) + "\n\n" + r.workerTable() + "\n" + weights, err
 }
 
@@ -84,7 +84,7 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 		}
 	}
 	dispatch := func(ctx context.Context, path string) (float64, time.Duration, error) {
-		return b.timeWorker(ctx, length, b.own("pool", "worker", path, "-j", "2")...)
+		return b.timeWorker(ctx, length, b.zooctlArgv("pool", "worker", path, "-j", "2")...)
 	}
 	return []workLoad{
 		{rowXargs, local(workItems, "xargs", "-P", "2", "-n", "1", "true")},
@@ -92,14 +92,14 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 			if err := b.feed(ctx, workItems, "queue", "push", path); err != nil {
 				return 0, 0, err
 			}
-			return timeItems(workItems, b.command(ctx, b.own("queue", "work", path, "-j", "2", "--until-empty", "--", "true")...), nil)
+			return timeItems(workItems, b.command(ctx, b.zooctlArgv("queue", "work", path, "-j", "2", "--until-empty", "--", "true")...), nil)
 		}},
 		{"`pool worker -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
 			if err := b.feed(ctx, workItems, "pool", "submit", path); err != nil {
 				return 0, 0, err
 			}
-			worker := b.command(ctx, b.own("pool", "worker", path, "-j", "2", "--", "true")...)
-			return timeItems(workItems, worker, b.command(ctx, b.own("pool", "wait", path, "-w", ensembleTimeout.String())...))
+			worker := b.command(ctx, b.zooctlArgv("pool", "worker", path, "-j", "2", "--", "true")...)
+			return timeItems(workItems, worker, b.command(ctx, b.zooctlArgv("pool", "wait", path, "-w", ensembleTimeout.String())...))
 		}},
 		{"GNU `parallel -j 2`", local(parallelItems, "parallel", "-j", "2", "true")},
 		{rowOneSlot, overDistance("1")},
@@ -117,7 +117,7 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 }
 
 // zooctlArgv returns a zooctl command line for the testbed's servers.
-func (b *testbed) own(args ...string) []string {
+func (b *testbed) zooctlArgv(args ...string) []string {
 	return append([]string{b.zooctl, "-z", b.servers}, args...)
 }
 
@@ -143,7 +143,7 @@ func itemLines(n int) io.Reader { return strings.NewReader(strings.Repeat(workIt
 
 // feed pipes the given number of items into 'queue push' or 'pool submit'.
 func (b *testbed) feed(ctx context.Context, items int, args ...string) error {
-	cmd := b.command(ctx, append(b.own(args...), "--lines")...)
+	cmd := b.command(ctx, append(b.zooctlArgv(args...), "--lines")...)
 	cmd.Stdin = itemLines(items)
 	return withStderr(cmd, cmd.Run())
 }
@@ -172,13 +172,13 @@ func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Dur
 		err = withStderr(worker, worker.Wait())
 	} else {
 		err = withStderr(waiter, waiter.Run())
-		endWorker(worker)
+		stopWorker(worker)
 	}
 	used := worker.ProcessState.UserTime() + worker.ProcessState.SystemTime()
 	return float64(items) / time.Since(began).Seconds(), used / time.Duration(items), err
 }
 
-func endWorker(worker *exec.Cmd) {
+func stopWorker(worker *exec.Cmd) {
 	_ = worker.Process.Signal(syscall.SIGTERM) // it may already have exited
 	_ = worker.Wait()                          // the exit status only reflects the signal
 }
@@ -195,7 +195,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 		return 0, 0, err
 	}
 	defer func() {
-		endWorker(worker)
+		stopWorker(worker)
 		err = withStderr(worker, err)
 	}()
 	const startUp = 300 * time.Millisecond // time for the slots and their watchdogs to start

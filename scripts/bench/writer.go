@@ -14,11 +14,11 @@ const (
 	redialPause = 5 * time.Millisecond
 	// defaultReplyTimeout limits the wait for a reply, because a server that has lost its leader may never
 	// answer.
-	answerTime = time.Second
+	defaultReplyTimeout = time.Second
 )
 
-// mark records one acknowledged write.
-type mark struct {
+// ackedWrite records one acknowledged write.
+type ackedWrite struct {
 	addr        string
 	sent, acked time.Time
 }
@@ -29,7 +29,7 @@ type writer struct {
 	rawSession
 
 	path  string
-	marks chan<- mark
+	marks chan<- ackedWrite
 }
 
 // run writes until ctx is cancelled.
@@ -51,13 +51,13 @@ func (w *writer) run(ctx context.Context) {
 }
 
 // write sets or creates the znode, connecting first if necessary.
-func (w *writer) write(ctx context.Context) (mark, error) {
+func (w *writer) write(ctx context.Context) (ackedWrite, error) {
 	if w.nc == nil {
 		if err := w.connect(ctx); err != nil {
-			return mark{}, err
+			return ackedWrite{}, err
 		}
 	}
-	m := mark{addr: w.addr, sent: time.Now()}
+	m := ackedWrite{addr: w.addr, sent: time.Now()}
 	code, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: w.path, Version: -1})
 	if err == nil && code == wire.CodeNoNode {
 		code, err = w.call(wire.OpCreate, &wire.CreateRequest{Path: w.path, ACL: wire.WorldACL(), Flags: wire.FlagEphemeral})

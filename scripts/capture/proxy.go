@@ -58,13 +58,13 @@ func (p *proxy) accept() {
 		p.mu.Lock()
 		p.open = append(p.open, client, server)
 		p.mu.Unlock()
-		p.wg.Go(func() { p.carry(n, '>', server, client) })
-		p.wg.Go(func() { p.carry(n, '<', client, server) })
+		p.wg.Go(func() { p.forward(n, '>', server, client) })
+		p.wg.Go(func() { p.forward(n, '<', client, server) })
 	}
 }
 
 // forward records and forwards frames in one direction until either side closes.
-func (p *proxy) carry(conn int, direction byte, to, from net.Conn) {
+func (p *proxy) forward(conn int, direction byte, to, from net.Conn) {
 	defer func() { _, _ = to.Close(), from.Close() }()
 	for {
 		frame, err := readFrame(from)

@@ -15,7 +15,7 @@ import (
 const frameTimeout = time.Minute
 
 // sessionTimeoutMillis is the longest session timeout that the servers grant.
-const sessionTime = 40_000
+const sessionTimeoutMillis = 40_000
 
 type reply = raw.Reply
 
@@ -34,7 +34,7 @@ func dial(addr string, id int64, password []byte) (*client, error) {
 		return nil, err
 	}
 	_ = nc.SetDeadline(time.Now().Add(frameTimeout))
-	session, err := nc.Hello(wire.ConnectRequest{Timeout: sessionTime, SessionID: id, Password: password})
+	session, err := nc.Hello(wire.ConnectRequest{Timeout: sessionTimeoutMillis, SessionID: id, Password: password})
 	if err != nil {
 		_ = nc.Close()
 		return nil, err
@@ -66,7 +66,7 @@ func (c *client) call(op wire.Op, body []byte) (reply, error) {
 
 // awaitZxid waits until the server has applied the transaction zxid, and has therefore sent the watch events
 // that it triggered.
-func (c *client) reach(zxid int64) error {
+func (c *client) awaitZxid(zxid int64) error {
 	for end := time.Now().Add(frameTimeout); ; {
 		r, err := c.call(wire.OpPing, nil)
 		if err != nil || r.Zxid >= zxid {
@@ -83,7 +83,7 @@ func (c *client) reach(zxid int64) error {
 const pingsUntilOpen = 1000
 
 // closedByServer reports whether the server closes the connection within pingsUntilOpen pings.
-func (c *client) ends() (bool, error) {
+func (c *client) closedByServer() (bool, error) {
 	for range pingsUntilOpen {
 		if _, err := c.call(wire.OpPing, nil); errors.Is(err, raw.ErrEnded) {
 			return true, nil

@@ -10,13 +10,13 @@ import (
 // pair is the two ensembles to compare.
 type pair struct{ one, other *ensemble }
 
-// starvedTimes limits the attempts at a sequence on an overloaded ensemble.
-const starvedTimes = 20
+// maxAttempts limits the attempts at a sequence on an overloaded ensemble.
+const maxAttempts = 20
 
 // compare runs a sequence on both ensembles. It returns a description of the first difference, or "".
 func (p pair) compare(s sequence) (string, error) {
 	var err error
-	for range starvedTimes {
+	for range maxAttempts {
 		var texts [2][]string
 		var errs [2]error
 		var wg sync.WaitGroup
@@ -59,7 +59,7 @@ func (p pair) differsReproducibly(s sequence) (string, error) {
 
 // minimize shrinks a sequence while the difference persists, as in delta debugging. It tries removing chunks
 // of steps, halving the chunk size down to one step.
-func (p pair) shortest(s sequence) (sequence, string) {
+func (p pair) minimize(s sequence) (sequence, string) {
 	found := ""
 	for size := len(s.steps); size > 0; {
 		smaller := false

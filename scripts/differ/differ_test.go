@@ -157,6 +157,6 @@ func (c *campaign) one(t *testing.T, number uint64) {
 		return
 	}
 	c.found.Add(1)
-	s, found = c.shortest(s)
+	s, found = c.minimize(s)
 	t.Errorf("DIFFER_SEED=%d DIFFER_ONLY=%d: %s", c.seed, number, report(s, found))
 }

@@ -30,7 +30,7 @@ func TestDifferencesAreFoundAndCutDown(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	short, found := pair{strict, lax}.shortest(s)
+	short, found := pair{strict, lax}.minimize(s)
 	if found == "" || len(short.steps) > 5 {
 		t.Errorf("of %d steps %d are left: %s", len(s.steps), len(short.steps), report(short, found))
 	}

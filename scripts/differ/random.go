@@ -18,7 +18,7 @@ const (
 const quota = "/zookeeper/quota" + root
 
 // generator generates random steps.
-type maker struct {
+type generator struct {
 	*rand.Rand
 	older                       bool
 	once, persistent, recursive bool // watch types that the sequence may use
@@ -27,7 +27,7 @@ type maker struct {
 // newSequence generates the sequence for a seed and a sequence number. If older is true, it avoids behaviour
 // that differs in ZooKeeper 3.8.
 func newSequence(seed, number uint64, older bool) sequence {
-	m := maker{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
+	m := generator{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
 	if older { // before 3.9, a client's new watch on a path replaced its watches of other types
 		kind := m.IntN(4)
 		m.once = kind < 2
@@ -35,8 +35,8 @@ func newSequence(seed, number uint64, older bool) sequence {
 		m.recursive = kind == 3
 	}
 	s := sequence{alone: number%20 == 0}
-	for i := range s.homes {
-		s.homes[i] = m.IntN(servers)
+	for i := range s.initialServers {
+		s.initialServers[i] = m.IntN(servers)
 	}
 	s.steps = append(s.steps, step{op: wire.OpCreate, record: &wire.CreateRequest{Path: root, ACL: wire.WorldACL()}})
 	if m.IntN(8) == 0 {
@@ -49,10 +49,10 @@ func newSequence(seed, number uint64, older bool) sequence {
 }
 
 // pick returns a random element of all.
-func pick[T any](m maker, all ...T) T { return all[m.IntN(len(all))] }
+func pick[T any](m generator, all ...T) T { return all[m.IntN(len(all))] }
 
 // path returns one of a few paths, so that steps collide; rarely an invalid one.
-func (m maker) path() string {
+func (m generator) path() string {
 	if m.IntN(25) == 0 {
 		return pick(m, "", "x", root+"/", root+"//a", root+"/a/", root+"/.", root+"/a/..", root+"/\x01", root+"/\u009f", root+"/\uf8ff", root+"/a\x00b",
 			"/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config")
@@ -61,8 +61,8 @@ func (m maker) path() string {
 		"/0000000000", "/s0000000000", "/s0000000001", "/a/s0000000001", "/a/s0000000002")
 }
 
-// own returns a path whose Stat no other sequence changes.
-func (m maker) own() string {
+// privatePath returns a path whose Stat no other sequence changes.
+func (m generator) privatePath() string {
 	for {
 		if p := m.path(); p != "/" && p != "/zookeeper" && p != "/zookeeper/quota" && p != "/zookeeper/config" && p != "" {
 			return p
@@ -70,15 +70,15 @@ func (m maker) own() string {
 	}
 }
 
-func (m maker) data() []byte {
+func (m generator) data() []byte {
 	return pick(m, nil, []byte{}, []byte("x"), []byte("some text"), slices.Repeat([]byte("y"), 40))
 }
 
-func (m maker) version() int32 { return pick[int32](m, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
+func (m generator) version() int32 { return pick[int32](m, -1, -1, -1, 0, 0, 1, 2, 7, -2) }
 
 // acl returns a random ACL. Before 3.8.4 and 3.9.2, watchers received events for unreadable znodes, so for
 // older servers the ACL always lets everyone read.
-func (m maker) acl() []wire.ACL {
+func (m generator) acl() []wire.ACL {
 	if m.IntN(3) > 0 {
 		return wire.WorldACL()
 	}
@@ -92,7 +92,7 @@ func (m maker) acl() []wire.ACL {
 	return pick(m, []wire.ACL{one}, []wire.ACL{one}, []wire.ACL{one, one}, []wire.ACL{one, {Perms: wire.PermRead, Scheme: "world", ID: "anyone"}}, nil)
 }
 
-func (m maker) create() (wire.Op, wire.CreateRequest, int64) {
+func (m generator) create() (wire.Op, wire.CreateRequest, int64) {
 	r := wire.CreateRequest{Path: m.path(), Data: m.data(), ACL: m.acl()}
 	op := pick(m, wire.OpCreate, wire.OpCreate, wire.OpCreate, wire.OpCreate2, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL)
 	switch op {
@@ -117,23 +117,23 @@ func (m maker) create() (wire.Op, wire.CreateRequest, int64) {
 }
 
 // change returns one write, which may also be part of a multi.
-func (m maker) change() wire.MultiOp {
+func (m generator) change() wire.MultiOp {
 	switch m.IntN(10) {
 	case 0, 1, 2, 3, 4:
 		op, r, ttl := m.create()
 		return wire.MultiOp{Op: op, Create: r, TTL: ttl}
 	case 5, 6:
-		return wire.MultiOp{Op: wire.OpSetData, Path: m.own(), Data: m.data(), Version: m.version()}
+		return wire.MultiOp{Op: wire.OpSetData, Path: m.privatePath(), Data: m.data(), Version: m.version()}
 	}
 	return wire.MultiOp{Op: wire.OpDelete, Path: m.path(), Version: m.version()}
 }
 
 // multi returns a multi. Before 3.8.2, only the flags determined the kind of znode that it creates.
-func (m maker) multi() wire.Record {
+func (m generator) multi() wire.Record {
 	var r wire.MultiRequest
 	for range m.IntN(6) {
 		op := m.change()
-		for m.older && !plain(op) {
+		for m.older && !opMatchesFlags(op) {
 			op = m.change()
 		}
 		if m.IntN(6) == 0 {
@@ -144,8 +144,8 @@ func (m maker) multi() wire.Record {
 	return &r
 }
 
-// plain reports whether the opcode of an operation in a multi matches its flags.
-func plain(op wire.MultiOp) bool {
+// opMatchesFlags reports whether the opcode of an operation in a multi matches its flags.
+func opMatchesFlags(op wire.MultiOp) bool {
 	switch op.Op {
 	case wire.OpCreate, wire.OpCreate2:
 		return op.Create.Flags >= 0 && op.Create.Flags <= wire.FlagContainer
@@ -155,16 +155,16 @@ func plain(op wire.MultiOp) bool {
 	return true
 }
 
-func (m maker) multiRead() wire.Record {
+func (m generator) multiRead() wire.Record {
 	var r wire.MultiRequest
 	for range m.IntN(5) {
-		r.Ops = append(r.Ops, wire.MultiOp{Op: pick(m, wire.OpGetData, wire.OpGetChildren), Path: m.own()})
+		r.Ops = append(r.Ops, wire.MultiOp{Op: pick(m, wire.OpGetData, wire.OpGetChildren), Path: m.privatePath()})
 	}
 	return &r
 }
 
 // limits sets a quota as zkCli.sh does.
-func (m maker) limits() step {
+func (m generator) limits() step {
 	one := func(path, data string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL()}}
 	}
@@ -172,11 +172,11 @@ func (m maker) limits() step {
 		one(quota, ""), one(quota+"/zookeeper_limits", m.limit()), one(quota+"/zookeeper_stats", "count=1,bytes=0")}}}
 }
 
-func (m maker) limit() string {
+func (m generator) limit() string {
 	return pick(m, "count=5,bytes=50", "count=-1,bytes=-1=;byteHardLimit=60;countHardLimit=-1", "count=4,bytes=-1=;byteHardLimit=-1;countHardLimit=6", "count=3,bytes=30=;byteHardLimit=90;countHardLimit=5")
 }
 
-func (m maker) step() step {
+func (m generator) step() step {
 	s := step{client: m.IntN(clients)}
 	watch := m.once && m.IntN(2) == 0
 	switch n := m.IntN(100); {
@@ -186,15 +186,15 @@ func (m maker) step() step {
 		s.op, s.record = wire.OpMulti, m.multi()
 	case n < 70:
 		s.op = pick(m, wire.OpExists, wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2)
-		s.record = &wire.PathWatchRequest{Path: m.own(), Watch: watch}
+		s.record = &wire.PathWatchRequest{Path: m.privatePath(), Watch: watch}
 	case n < 74:
-		s.op, s.record = wire.OpSetACL, &wire.SetACLRequest{Path: m.own(), ACL: m.acl(), Version: m.version()}
+		s.op, s.record = wire.OpSetACL, &wire.SetACLRequest{Path: m.privatePath(), ACL: m.acl(), Version: m.version()}
 	case n < 77 && m.persistent:
-		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.own(), Mode: wire.WatchPersistent}
+		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchPersistent}
 	case n < 79 && m.recursive:
-		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.own(), Mode: wire.WatchRecursive}
+		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchRecursive}
 	case n < 82 && !m.older: // 3.8.0 also considers other clients' watches and other watch types
-		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.own(), Type: wire.WatcherType(1 + m.IntN(3))}
+		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.privatePath(), Type: wire.WatcherType(1 + m.IntN(3))}
 	case n < 84:
 		s.op, s.record = opRearm, m.watches()
 		s.since = m.IntN(15)
@@ -234,12 +234,12 @@ func asSingleRequest(c wire.MultiOp) (wire.Op, wire.Record) {
 }
 
 // watches returns a random setWatches2 request. It avoids paths that other sequences change.
-func (m maker) watches() wire.Record {
+func (m generator) watches() wire.Record {
 	some := func(kind bool) []string {
 		var all []string
 		for range m.IntN(3) {
 			if kind {
-				all = append(all, m.own())
+				all = append(all, m.privatePath())
 			}
 		}
 		return all
@@ -248,8 +248,8 @@ func (m maker) watches() wire.Record {
 		Persistent: some(m.persistent), Recursive: some(m.recursive)}
 }
 
-func (m maker) rare() (wire.Op, wire.Record) {
-	path := &wire.PathRequest{Path: m.own()}
+func (m generator) rare() (wire.Op, wire.Record) {
+	path := &wire.PathRequest{Path: m.privatePath()}
 	switch op := pick(m, wire.OpGetACL, wire.OpGetACL, wire.OpSync, wire.OpPing, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpWhoAmI, wire.OpGetData, wire.OpSetData); op {
 	case wire.OpPing, wire.OpWhoAmI:
 		return op, nil

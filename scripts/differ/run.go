@@ -27,24 +27,24 @@ type run struct {
 	*tape
 	e       *ensemble
 	seq     sequence
-	keeper  *client // superuser session on the leader, whose tree Apache checks writes against
+	admin   *client // superuser session on the leader, whose tree Apache checks writes against
 	clients [clients]*client
 	closed  [clients]bool // whether each client has closed its session
 	writes  []int64       // zxids of the writes so far
-	made    map[string]struct{}
+	created map[string]struct{}
 }
 
 // play runs a sequence and returns the outcome of each step as text. An error means that a server was
 // overloaded or lost its leader.
 func (e *ensemble) play(seq sequence) ([]string, error) {
 	name := fmt.Sprintf("/d-%08x", e.runs.Add(1))
-	r := &run{e: e, seq: seq, tape: newTape(name, e.older), made: make(map[string]struct{})}
+	r := &run{e: e, seq: seq, tape: newTape(name, e.older), created: make(map[string]struct{})}
 	var err error
-	if r.keeper, err = dial(e.addrs[e.leader], 0, nil); err != nil {
+	if r.admin, err = dial(e.addrs[e.leader], 0, nil); err != nil {
 		return nil, err
 	}
-	defer r.keeper.close()
-	if _, err = r.keeper.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superPair)}).Append(nil)); err != nil {
+	defer r.admin.close()
+	if _, err = r.admin.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superPair)}).Append(nil)); err != nil {
 		return nil, err
 	}
 	for i, s := range seq.steps {
@@ -93,13 +93,13 @@ func (r *run) do(s step) error {
 		r.printf("no session")
 		return nil
 	}
-	return r.ask(s, c)
+	return r.request(s, c)
 }
 
 // move opens the client's session or resumes it on another server. Unless s is an opMove, it then sends the
 // request of s.
 func (r *run) move(s step, c *client) error {
-	server := r.seq.homes[s.client]
+	server := r.seq.initialServers[s.client]
 	id := int64(0)
 	password := []byte(nil)
 	if s.op == opMove {
@@ -119,18 +119,18 @@ func (r *run) move(s step, c *client) error {
 	if err != nil {
 		return err
 	}
-	if err := r.fence(max(opened.Zxid, r.last())); err != nil {
+	if err := r.syncServers(max(opened.Zxid, r.lastZxid())); err != nil {
 		return err
 	}
 	if s.op == opMove {
 		r.printf("moved")
 		return nil
 	}
-	return r.ask(s, c)
+	return r.request(s, c)
 }
 
 // request sends the request of s and records the reply.
-func (r *run) ask(s step, c *client) error {
+func (r *run) request(s step, c *client) error {
 	op, body := s.op, s.record
 	if op == opRearm {
 		watches := *(body.(*wire.SetWatches2)) //nolint:errcheck // see random.go
@@ -152,14 +152,14 @@ func (r *run) ask(s step, c *client) error {
 		return err
 	}
 	write := op.IsWrite() && op != wire.OpSync
-	r.reply(op, got, write || r.seq.alone, r.last())
+	r.reply(op, got, write || r.seq.alone, r.lastZxid())
 	r.recordCreated(op, got)
 	if op == wire.OpCloseSession {
 		c.close()
 		r.clients[s.client], r.closed[s.client] = nil, true
 	}
 	if (got.Err == wire.CodeUnimplemented && !write) || (op == wire.OpAuth && got.Err != wire.CodeOK) {
-		if ends, err := c.ends(); err != nil {
+		if ends, err := c.closedByServer(); err != nil {
 			return err
 		} else if ends {
 			r.printf("; the connection ends")
@@ -170,11 +170,11 @@ func (r *run) ask(s step, c *client) error {
 		return nil
 	}
 	r.writes = append(r.writes, got.Zxid)
-	return r.fence(got.Zxid)
+	return r.syncServers(got.Zxid)
 }
 
-// last returns the zxid of the last write, or 0.
-func (r *run) last() int64 {
+// lastZxid returns the zxid of the last write, or 0.
+func (r *run) lastZxid() int64 {
 	if n := len(r.writes); n > 0 {
 		return r.writes[n-1]
 	}
@@ -183,10 +183,10 @@ func (r *run) last() int64 {
 
 // syncServers waits until every client's server has applied zxid, so that the next step does not depend on
 // replication lag.
-func (r *run) fence(zxid int64) error {
-	for _, c := range append(r.clients[:], r.keeper) {
+func (r *run) syncServers(zxid int64) error {
+	for _, c := range append(r.clients[:], r.admin) {
 		if c != nil {
-			if err := c.reach(zxid); err != nil {
+			if err := c.awaitZxid(zxid); err != nil {
 				return err
 			}
 		}
@@ -197,7 +197,7 @@ func (r *run) fence(zxid int64) error {
 // reconnect reconnects the client to its first server after a disconnection.
 func (r *run) reconnect(s step, c *client) error {
 	c.close()
-	back, err := dial(r.e.addrs[r.seq.homes[s.client]], c.id, c.password)
+	back, err := dial(r.e.addrs[r.seq.initialServers[s.client]], c.id, c.password)
 	if err != nil {
 		return err
 	}
@@ -214,13 +214,13 @@ func (r *run) recordCreated(op wire.Op, got reply) {
 	d := wire.NewDecoder(got.Body)
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
-		r.made[d.String()] = struct{}{}
+		r.created[d.String()] = struct{}{}
 	case wire.OpMulti:
 		var m wire.MultiResponse
 		m.Decode(&d)
 		for _, one := range m.Results {
 			if one.Path != "" {
-				r.made[one.Path] = struct{}{}
+				r.created[one.Path] = struct{}{}
 			}
 		}
 	}
@@ -238,23 +238,23 @@ func (r *run) clear() error {
 			return err
 		}
 	}
-	paths := slices.Sorted(maps.Keys(r.made))
+	paths := slices.Sorted(maps.Keys(r.created))
 	var xids []int32
 	for _, p := range slices.Backward(paths) {
 		if !strings.Contains(p, r.root) {
 			return fmt.Errorf("%s was made outside of %s", p, r.root)
 		}
-		xid, err := r.keeper.send(wire.OpDelete, (&wire.DeleteRequest{Path: p, Version: -1}).Append(nil))
+		xid, err := r.admin.send(wire.OpDelete, (&wire.DeleteRequest{Path: p, Version: -1}).Append(nil))
 		if err != nil {
 			return err
 		}
 		xids = append(xids, xid)
 	}
 	for _, xid := range xids {
-		if _, err := r.keeper.receive(xid); err != nil {
+		if _, err := r.admin.receive(xid); err != nil {
 			return err
 		}
 	}
-	_, err := r.keeper.call(wire.OpCloseSession, nil)
+	_, err := r.admin.call(wire.OpCloseSession, nil)
 	return err
 }

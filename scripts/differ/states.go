@@ -22,7 +22,7 @@ func (e *ensemble) states() ([]string, error) {
 		}
 		defer c.close()
 		if i == 0 {
-			if err := c.limit(root); err != nil {
+			if err := c.createWithQuota(root); err != nil {
 				return nil, err
 			}
 		}
@@ -35,7 +35,7 @@ func (e *ensemble) states() ([]string, error) {
 		d.Bytes()
 		s.Decode(&d)
 		lines = append(lines, fmt.Sprintf("server %d: /zookeeper/config has version %d, its mtime is set: %t", i+1, s.Version, s.Mtime > 0))
-		if err := c.reach(got.Zxid); err != nil {
+		if err := c.awaitZxid(got.Zxid); err != nil {
 			return nil, err
 		}
 		text, err := wiretest.Word(addr, "mntr")
@@ -63,8 +63,8 @@ func (e *ensemble) states() ([]string, error) {
 	return lines, nil
 }
 
-// limit creates a znode with a quota.
-func (c *client) limit(path string) error {
+// createWithQuota creates a znode with a quota.
+func (c *client) createWithQuota(path string) error {
 	if _, err := c.call(wire.OpAuth, (&wire.AuthRequest{Scheme: "digest", Auth: []byte(superPair)}).Append(nil)); err != nil {
 		return err
 	}

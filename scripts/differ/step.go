@@ -66,15 +66,15 @@ func describe(op wire.Op, r wire.Record) string {
 
 // sequence is the list of steps that both ensembles run.
 type sequence struct {
-	homes [clients]int // the server that each client begins on
-	steps []step
-	alone bool
+	initialServers [clients]int // the server that each client begins on
+	steps          []step
+	alone          bool
 }
 
 func (s sequence) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "clients 0 to %d begin on servers", clients-1)
-	for _, home := range s.homes {
+	for _, home := range s.initialServers {
 		fmt.Fprintf(&b, " %d", home+1)
 	}
 	for i, st := range s.steps {

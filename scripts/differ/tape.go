@@ -29,7 +29,7 @@ func (t *tape) printf(format string, args ...any) {
 	t.lines[len(t.lines)-1] += fmt.Sprintf(format, args...)
 }
 
-var marked = regexp.MustCompile(`<z\d+>`)
+var zxidMarker = regexp.MustCompile(`<z\d+>`)
 
 // normalizedLines returns the text of all steps, with each zxid replaced by its rank.
 func (t *tape) normalizedLines() []string {
@@ -39,12 +39,12 @@ func (t *tape) normalizedLines() []string {
 		return n
 	}
 	var all []int64
-	for _, s := range marked.FindAllString(text, -1) {
+	for _, s := range zxidMarker.FindAllString(text, -1) {
 		all = append(all, number(s))
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
-	return strings.Split(marked.ReplaceAllStringFunc(text, func(s string) string {
+	return strings.Split(zxidMarker.ReplaceAllStringFunc(text, func(s string) string {
 		rank, _ := slices.BinarySearch(all, number(s))
 		return fmt.Sprint("z", rank)
 	}), "\n")
@@ -101,7 +101,7 @@ func (t *tape) body(op wire.Op, d *wire.Decoder) {
 	case wire.OpGetChildren2:
 		t.printf(" %q %s", d.Strings(), t.stat(d))
 	case wire.OpGetEphemerals:
-		t.printf(" %q", names(d))
+		t.printf(" %q", sortedNames(d))
 	case wire.OpGetAllChildrenNumber, wire.OpAddWatch:
 		t.printf(" %d", d.Int32())
 	case wire.OpWhoAmI:
@@ -184,7 +184,7 @@ func data(b []byte) string {
 }
 
 // sortedNames decodes and sorts a list whose order the protocol does not specify.
-func names(d *wire.Decoder) []string {
+func sortedNames(d *wire.Decoder) []string {
 	all := d.Strings()
 	slices.Sort(all)
 	return all

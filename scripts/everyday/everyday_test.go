@@ -86,7 +86,7 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	}
 	fault := func(name string, f func()) {
 		// Faults less than a report apart add up to one outage.
-		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.Report())
+		time.Sleep(leasetime.Budget{Timeout: leasetime.DefaultTimeout}.ReportDelay())
 		n := d.running()
 		t.Logf("%s: %d jobs run", name, n)
 		if n < holders/4 {
@@ -101,7 +101,7 @@ func TestJobsFinishWhileServersFail(t *testing.T) {
 	})
 	fault("a silent follower", func() {
 		do(cluster.Pause, "one")
-		time.Sleep(leasetime.Stall + 2*leasetime.ServerChange) // too long for a holder that stays with it
+		time.Sleep(leasetime.Stall + 2*leasetime.Failover) // too long for a holder that stays with it
 		do(cluster.Resume, "all")
 	})
 	fault("a killed leader", func() {

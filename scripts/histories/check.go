@@ -12,7 +12,7 @@ import (
 )
 
 // findViolations runs all checks on a history and returns one line per violation.
-func verdict(h []record, faults []span, draw func(string, porcupine.Model, porcupine.LinearizationInfo)) []string {
+func findViolations(h []record, faults []span, draw func(string, porcupine.Model, porcupine.LinearizationInfo)) []string {
 	return slices.Concat(
 		checkOrder(h), checkZxids(h), checkSnapshots(h), checkSessions(h), checkWatches(h), checkSequence(h), checkEphemerals(h),
 		checkExpiry(h, faults), checkZnodes(h, draw),
@@ -20,7 +20,7 @@ func verdict(h []record, faults []span, draw func(string, porcupine.Model, porcu
 }
 
 // saveHistory writes a failing history, its violations and the fault log to dir.
-func keep(dir string, h []record, bad, did []string) error {
+func saveHistory(dir string, h []record, bad, did []string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func keep(dir string, h []record, bad, did []string) error {
 
 // visualizer returns a function that writes Porcupine's visualization of a znode's operations to an HTML file
 // in dir.
-func drawing(dir string) func(string, porcupine.Model, porcupine.LinearizationInfo) {
+func visualizer(dir string) func(string, porcupine.Model, porcupine.LinearizationInfo) {
 	return func(path string, m porcupine.Model, info porcupine.LinearizationInfo) {
 		if os.MkdirAll(dir, 0o700) == nil {
 			name := filepath.Join(dir, strings.ReplaceAll(strings.Trim(path, "/"), "/", "-")+".html")

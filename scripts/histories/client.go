@@ -19,16 +19,16 @@ const (
 )
 
 // requestedTimeout is the session timeout that clients request. It is the minimum that the servers grant.
-const askedTimeout = 4 * time.Second
+const requestedTimeout = 4 * time.Second
 
 // client has one session at a time, which it moves between servers. It sends requests sequentially and never
 // retries them.
 type client struct {
-	id           int
-	servers      []string
-	rng          *rand.Rand
-	log          *ledger
-	waitsForever bool // use a one-minute timeout instead of a short random timeout
+	id          int
+	servers     []string
+	rng         *rand.Rand
+	log         *recorder
+	longTimeout bool // use a one-minute timeout instead of a short random timeout
 
 	session  int64
 	password []byte
@@ -39,7 +39,7 @@ type client struct {
 	watched  map[string]bool
 }
 
-func newClient(id int, servers []string, seed uint64, log *ledger) *client {
+func newClient(id int, servers []string, seed uint64, log *recorder) *client {
 	return &client{id: id, servers: servers, rng: rand.New(rand.NewPCG(seed, uint64(id))), log: log, watched: map[string]bool{}}
 }
 
@@ -52,7 +52,7 @@ func (c *client) addRecord(r record) {
 }
 
 // ensureConnected connects to random servers until it has opened or resumed a session, or ctx is cancelled.
-func (c *client) ready(ctx context.Context) error {
+func (c *client) ensureConnected(ctx context.Context) error {
 	for c.nc == nil {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -76,7 +76,7 @@ func (c *client) openSession(ctx context.Context) error {
 	call := c.log.now()
 	c.setDeadline()
 	resp, err := nc.Hello(wire.ConnectRequest{
-		LastZxidSeen: c.zxid, Timeout: int32(askedTimeout.Milliseconds()), SessionID: c.session, Password: c.password,
+		LastZxidSeen: c.zxid, Timeout: int32(requestedTimeout.Milliseconds()), SessionID: c.session, Password: c.password,
 	})
 	if errors.Is(err, raw.ErrExpired) {
 		c.addRecord(record{Kind: expired, Call: call, Return: c.log.now(), Timeout: c.timeout})
@@ -94,7 +94,7 @@ func (c *client) openSession(ctx context.Context) error {
 // setDeadline sets the deadline of the connection.
 func (c *client) setDeadline() {
 	wait := minClientTimeout + time.Duration(c.rng.Int64N(int64(maxClientTimeout-minClientTimeout)))
-	if c.waitsForever {
+	if c.longTimeout {
 		wait = time.Minute
 	}
 	_ = c.nc.SetDeadline(time.Now().Add(wait))
@@ -134,7 +134,7 @@ type reply = raw.Reply
 // call sends a request and waits for its reply. It drops the connection if it returns an error.
 func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 	c.setDeadline()
-	r, err := c.nc.Call(op, body, c.fired)
+	r, err := c.nc.Call(op, body, c.onWatchEvent)
 	if err == nil && (r.Err == wire.CodeSessionMoved || r.Err == wire.CodeSessionExpired) {
 		err = r.Err
 	}
@@ -147,7 +147,7 @@ func (c *client) call(op wire.Op, body wire.Record) (reply, error) {
 }
 
 // onWatchEvent records a watch event.
-func (c *client) fired(r reply) error {
+func (c *client) onWatchEvent(r reply) error {
 	var e wire.WatcherEvent
 	d := wire.NewDecoder(r.Body)
 	e.Decode(&d)

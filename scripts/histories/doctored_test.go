@@ -28,9 +28,9 @@ func sound() (names []string, h []record) {
 	add("create", 1, create, 2, 4, record{Path: k, Value: "a", Zxid: 1})
 	add("set b", 1, set, 5, 6, record{Path: k, Value: "b", Version: -1, Zxid: 2, Mzxid: 2, Made: 1})
 	add("watch", 2, get, 7, 8, record{Path: k, Value: "b", Version: 1, Watch: true, Zxid: 2, Mzxid: 2})
-	add("hold", 1, hold, 9, 10, record{Path: e + "/1", Zxid: 3})
-	add("next0", 1, next, 11, 12, record{Path: s + "/n", Value: s + "/n0000000000", Zxid: 4})
-	add("next1", 2, next, 13, 14, record{Path: s + "/n", Value: s + "/n0000000001", Zxid: 5})
+	add("hold", 1, createEphemeral, 9, 10, record{Path: e + "/1", Zxid: 3})
+	add("next0", 1, createSequential, 11, 12, record{Path: s + "/n", Value: s + "/n0000000000", Zxid: 4})
+	add("next1", 2, createSequential, 13, 14, record{Path: s + "/n", Value: s + "/n0000000001", Zxid: 5})
 	add("held", 2, list, 15, 16, record{Path: e, Names: []string{"1"}, Zxid: 5})
 	add("set c", 1, set, 17, 20, record{Path: k, Value: "c", Version: -1, Outcome: unknown})
 	add("event", 2, event, 18, 18, record{Path: k})
@@ -59,7 +59,7 @@ func none(string, porcupine.Model, porcupine.LinearizationInfo) {}
 func TestSoundHistoryHasNoFault(t *testing.T) {
 	_, h := sound()
 	boundUnknownOutcomes(h)
-	if bad := verdict(h, nil, none); len(bad) > 0 {
+	if bad := findViolations(h, nil, none); len(bad) > 0 {
 		t.Errorf("a sound history is found to be bad:\n%s", strings.Join(bad, "\n"))
 	}
 }
@@ -116,7 +116,7 @@ func TestDoctoredHistoriesAreFound(t *testing.T) {
 				f(&h[i])
 			}
 			boundUnknownOutcomes(h)
-			bad := verdict(h, nil, none)
+			bad := findViolations(h, nil, none)
 			if !slices.ContainsFunc(bad, func(line string) bool { return strings.HasPrefix(line, c.finder+":") }) {
 				t.Errorf("%s has found nothing; all that was found:\n%s", c.finder, strings.Join(bad, "\n"))
 			}
@@ -142,7 +142,7 @@ func TestUnknownWriteEndsWithItsSession(t *testing.T) {
 				Outcome: done, Call: time.Duration(30+2*at) * time.Millisecond, Return: time.Duration(31+2*at) * time.Millisecond})
 		}
 		boundUnknownOutcomes(h)
-		if bad := verdict(h, nil, none); again != (len(bad) > 0) {
+		if bad := findViolations(h, nil, none); again != (len(bad) > 0) {
 			t.Errorf("session taken up again %v, found: %q", again, bad)
 		}
 	}

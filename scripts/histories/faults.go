@@ -13,7 +13,7 @@ type faultGenerator func(rng *rand.Rand, size int) chaos.Fault
 
 // faultOn returns a generator that applies f to a randomly chosen selector. The selector "any" means a random
 // server.
-func on(f chaos.Fault, selectors ...string) faultGenerator {
+func faultOn(f chaos.Fault, selectors ...string) faultGenerator {
 	return func(rng *rand.Rand, size int) chaos.Fault {
 		selector := chaos.Pick(rng, selectors)
 		if selector == "any" {
@@ -26,20 +26,20 @@ func on(f chaos.Fault, selectors ...string) faultGenerator {
 // kills returns generators that kill one server, the leader, a minority, a majority or all servers.
 func kills() []faultGenerator {
 	kill := chaos.Fault{Kind: chaos.Kill}
-	return []faultGenerator{on(kill, "any"), on(kill, "leader"), on(kill, "minority"), on(kill, "majority"), on(kill, "all")}
+	return []faultGenerator{faultOn(kill, "any"), faultOn(kill, "leader"), faultOn(kill, "minority"), faultOn(kill, "majority"), faultOn(kill, "all")}
 }
 
 // killMix returns a fault mix that only kills servers.
-func killing(size int) chaos.Mix { return mixOf(size, kills()) }
+func killMix(size int) chaos.Mix { return mixOf(size, kills()) }
 
 // fullMix returns a mix of all kinds of faults, including faults that affect a majority.
-func everything(size int) chaos.Mix {
+func fullMix(size int) chaos.Mix {
 	return mixOf(size, append(kills(),
-		on(chaos.Fault{Kind: chaos.Restart}, "any", "leader", "minority"),
-		on(chaos.Fault{Kind: chaos.Pause}, "any", "leader", "followers", "majority"),
-		on(chaos.Fault{Kind: chaos.Pause}, "any"), // extra weight, because pauses leave the most requests in flight
-		on(chaos.Fault{Kind: chaos.Isolate}, "any", "leader", "followers"),
-		on(chaos.Fault{Kind: chaos.Isolate, OneWay: true}, "any", "leader"),
+		faultOn(chaos.Fault{Kind: chaos.Restart}, "any", "leader", "minority"),
+		faultOn(chaos.Fault{Kind: chaos.Pause}, "any", "leader", "followers", "majority"),
+		faultOn(chaos.Fault{Kind: chaos.Pause}, "any"), // extra weight, because pauses leave the most requests in flight
+		faultOn(chaos.Fault{Kind: chaos.Isolate}, "any", "leader", "followers"),
+		faultOn(chaos.Fault{Kind: chaos.Isolate, OneWay: true}, "any", "leader"),
 		partition,
 	))
 }
@@ -54,11 +54,11 @@ func partition(rng *rand.Rand, size int) chaos.Fault {
 }
 
 // mixOf returns a mix whose rounds have one or two random faults.
-func mixOf(size int, harms []faultGenerator) chaos.Mix {
+func mixOf(size int, generators []faultGenerator) chaos.Mix {
 	return func(rng *rand.Rand, _ int) chaos.Round {
 		round := chaos.Round{HealFirst: rng.IntN(2) == 0, Rest: faultDuration(rng)}
 		for range 1 + rng.IntN(2) {
-			f := chaos.Pick(rng, harms)(rng, size)
+			f := chaos.Pick(rng, generators)(rng, size)
 			f.Lasts = faultDuration(rng)
 			round.Faults = append(round.Faults, f)
 		}
@@ -71,7 +71,7 @@ func mixOf(size int, harms []faultGenerator) chaos.Mix {
 func faultDuration(rng *rand.Rand) time.Duration {
 	switch n := rng.IntN(40); {
 	case n == 0:
-		return askedTimeout + time.Second
+		return requestedTimeout + time.Second
 	case n <= 8:
 		return chaos.Between(rng, 300, 1500)
 	}

@@ -37,7 +37,7 @@ func TestHistories(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
 			t.Parallel()
-			s := newStage(t, size, everything(size))
+			s := newStage(t, size, fullMix(size))
 			for end := time.Now().Add(length / 2); time.Now().Before(end) && !t.Failed(); {
 				s.round(t, min(roundTime, time.Until(end)), 0)
 			}
@@ -50,7 +50,7 @@ func TestHistories(t *testing.T) {
 func TestKilledServersLoseNoWrite(t *testing.T) {
 	t.Parallel()
 	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
-	s := newStage(t, 3, killing(3))
+	s := newStage(t, 3, killMix(3))
 	times, killed := 0, 0
 	for times < kills && !t.Failed() {
 		n := s.round(t, patience, min(killsPerRound, kills-times))
@@ -92,7 +92,7 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 	t.Helper()
 	s.rounds++
 	root := fmt.Sprintf("/h%d", s.rounds)
-	log := &ledger{began: time.Now()}
+	log := &recorder{began: time.Now()}
 	seed := s.seed + uint64(s.rounds)
 	s.prepare(t, root, log, seed)
 	n := &nemesis{cluster: s.cluster, schedule: chaos.Schedule(seed, s.mix), log: log}
@@ -102,7 +102,7 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 	working, stop := context.WithCancel(t.Context())
 	defer stop()
 	for id := range clientsPerServer * len(s.servers) {
-		w := &work{client: newClient(id+1, s.servers, seed, log), root: root}
+		w := &worker{client: newClient(id+1, s.servers, seed, log), root: root}
 		wg.Go(func() { w.run(working) }) // ends with working
 	}
 	err := n.run(t.Context(), deadline, func() bool { return kills > 0 && n.kills >= kills })
@@ -116,13 +116,13 @@ func (s *stage) round(t *testing.T, length time.Duration, kills int) *nemesis {
 }
 
 // prepare makes the znodes of a round.
-func (s *stage) prepare(t *testing.T, root string, log *ledger, seed uint64) {
+func (s *stage) prepare(t *testing.T, root string, log *recorder, seed uint64) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	w := &work{client: newClient(0, s.servers, seed, log), root: root}
-	w.waitsForever = true
-	if err := w.ready(ctx); err != nil {
+	w := &worker{client: newClient(0, s.servers, seed, log), root: root}
+	w.longTimeout = true
+	if err := w.ensureConnected(ctx); err != nil {
 		t.Fatal(err)
 	}
 	defer w.drop()
@@ -132,19 +132,19 @@ func (s *stage) prepare(t *testing.T, root string, log *ledger, seed uint64) {
 			t.Fatal("connection lost in peace")
 		}
 	}
-	w.both()
+	w.setTwins()
 	w.close()
 }
 
 // finish reads everything from every server, and waits for the ephemeral znodes of the
 // clients, all of whose sessions were left or have ended, to go. The bound of that wait
 // is generous since nothing is measured here.
-func (s *stage) finish(t *testing.T, root string, log *ledger) error {
+func (s *stage) finish(t *testing.T, root string, log *recorder) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for i, addr := range s.servers {
-		w := &work{client: newClient(1000+i, []string{addr}, s.seed, log), root: root}
+		w := &worker{client: newClient(1000+i, []string{addr}, s.seed, log), root: root}
 		err := w.last(ctx)
 		w.drop()
 		if err != nil {
@@ -155,10 +155,10 @@ func (s *stage) finish(t *testing.T, root string, log *ledger) error {
 }
 
 // last reads all that a round has left behind.
-func (w *work) last(ctx context.Context) error {
+func (w *worker) last(ctx context.Context) error {
 	defer w.drop()
-	w.waitsForever = true
-	if err := w.ready(ctx); err != nil {
+	w.longTimeout = true
+	if err := w.ensureConnected(ctx); err != nil {
 		return err
 	}
 	paths := []string{twin(w.root, 0), twin(w.root, 1)}
@@ -196,15 +196,15 @@ func (s *stage) judge(t *testing.T, h []record, n *nemesis, err error) {
 		dir = filepath.Join(os.TempDir(), "zooctl-histories")
 	}
 	dir = filepath.Join(dir, fmt.Sprintf("%d-servers-seed-%d-round-%d", len(s.servers), s.seed, s.rounds))
-	bad := verdict(h, n.faults, drawing(dir))
+	bad := findViolations(h, n.faults, visualizer(dir))
 	if err != nil {
 		bad = append(bad, err.Error())
 	}
-	t.Logf("round %d: %d harms; %s", s.rounds, len(n.done), summary(h))
+	t.Logf("round %d: %d harms; %s", s.rounds, len(n.actions), summary(h))
 	if len(bad) == 0 {
 		return
 	}
-	if err := keep(dir, h, bad, n.done); err != nil {
+	if err := saveHistory(dir, h, bad, n.actions); err != nil {
 		t.Error(err)
 	}
 	for _, line := range bad[:min(len(bad), 10)] {

@@ -18,7 +18,7 @@ type znode struct {
 }
 
 // expectedCode returns the result code that operation r must get in state z.
-func (z znode) refusal(r *record) wire.Code {
+func (z znode) expectedCode(r *record) wire.Code {
 	switch {
 	case r.Kind == create && z.exists:
 		return wire.CodeNodeExists
@@ -46,8 +46,8 @@ func (z znode) after(r *record) znode {
 }
 
 // nextStates returns the possible states after r, or nil if the result of r is impossible in state z.
-func (z znode) steps(r *record) []any {
-	code := z.refusal(r)
+func (z znode) nextStates(r *record) []any {
+	code := z.expectedCode(r)
 	switch {
 	case r.Kind == read:
 		if r.Code != code || (code == wire.CodeOK && (r.Version != z.version || r.Value != z.value)) {
@@ -78,7 +78,7 @@ func model() porcupine.Model {
 		Step: func(state, input, _ any) []any {
 			z, _ := state.(znode)   // Init and nextStates return only znode values
 			r, _ := input.(*record) // operations sets every Input to a *record
-			return z.steps(r)
+			return z.nextStates(r)
 		},
 		DescribeOperation: func(input, _ any) string {
 			r, _ := input.(*record) // see above

@@ -15,8 +15,8 @@ import (
 type nemesis struct {
 	cluster  *localcluster.Cluster
 	schedule iter.Seq[chaos.Round]
-	log      *ledger
-	done     []string // timestamped log of its actions
+	log      *recorder
+	actions  []string // timestamped log of its actions
 	faults   []span   // from the start of each fault until it is healed
 	kills    int      // number of kill faults
 	killed   int      // total number of servers killed
@@ -32,7 +32,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 		from := n.log.now()
 		for _, f := range round.Faults {
 			err := n.inject(ctx, f)
-			n.done = append(n.done, fmt.Sprintf("%v %v: %v", n.log.now(), f, err))
+			n.actions = append(n.actions, fmt.Sprintf("%v %v: %v", n.log.now(), f, err))
 			if err != nil && !errors.Is(err, localcluster.ErrNoNode) { // there may be no leader now
 				return fmt.Errorf("%v: %w", f, err)
 			}
@@ -41,7 +41,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 		if err := chaos.Mend(ctx, n.cluster, round); err != nil {
 			return err
 		}
-		n.done = append(n.done, fmt.Sprint(n.log.now(), " all is well"))
+		n.actions = append(n.actions, fmt.Sprint(n.log.now(), " all is well"))
 		n.faults = append(n.faults, span{from, n.log.now()})
 		await.Pause(deadline, round.Rest)
 	}
@@ -61,12 +61,12 @@ func (n *nemesis) inject(ctx context.Context, f chaos.Fault) error {
 	after, err := chaos.Inject(ctx, n.cluster, f)
 	if err == nil {
 		n.kills++
-		n.killed += up(before) - up(after)
+		n.killed += countRunning(before) - countRunning(after)
 	}
 	return err
 }
 
-func up(st localcluster.Status) (count int) {
+func countRunning(st localcluster.Status) (count int) {
 	for _, node := range st.Nodes {
 		if node.PID != 0 {
 			count++

@@ -14,7 +14,7 @@ func acknowledged(r *record) bool { return r.writes() && r.Outcome == done }
 
 // forEachWithFloor calls f for each record in rs, which must be sorted by call time. floor is the write with
 // the highest zxid among those acknowledged before r was called, or a zero record.
-func floors(writes, rs []*record, f func(r, floor *record)) {
+func forEachWithFloor(writes, rs []*record, f func(r, floor *record)) {
 	acked := slices.Clone(writes)
 	slices.SortStableFunc(acked, func(a, b *record) int { return cmp.Compare(a.Return, b.Return) })
 	floor := new(record)
@@ -37,7 +37,7 @@ func checkOrder(h []record) []string {
 		return acknowledged(r) || ((r.Kind == read || r.Kind == list) && r.Outcome != unknown) || r.Kind == connect
 	})
 	asked := map[*record]*record{} // for each connect record, the last write acknowledged before it
-	floors(byCall(h, acknowledged), ordered, func(r, floor *record) {
+	forEachWithFloor(byCall(h, acknowledged), ordered, func(r, floor *record) {
 		switch {
 		case r.Kind == connect:
 			asked[r] = floor
@@ -104,7 +104,7 @@ func effects(h []record) (known map[string][]effect, bad []string) {
 	at := map[string]string{} // the value at a path and mzxid
 	for i := range h {
 		r := &h[i]
-		if !r.found() || r.Code != wire.CodeOK {
+		if !r.isReadResult() || r.Code != wire.CodeOK {
 			continue
 		}
 		w, id := wrote[r.Path+"="+r.Value], fmt.Sprintf("%s 0x%x", r.Path, r.Mzxid)
@@ -138,7 +138,7 @@ func checkSnapshots(h []record) []string {
 	}
 	for i := range h {
 		r := &h[i]
-		if !r.found() {
+		if !r.isReadResult() {
 			continue
 		}
 		es := known[r.Path]

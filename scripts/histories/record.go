@@ -17,19 +17,19 @@ type kind string
 
 // Record kinds. A multi produces one record per znode, all with the same call time.
 const (
-	create  kind = "create"
-	set     kind = "set"
-	remove  kind = "delete"
-	check   kind = "check" // a version check in a multi
-	next    kind = "next"  // creates a sequential znode; Value is its path
-	hold    kind = "hold"  // creates an ephemeral znode
-	get     kind = "get"   // a read that may be stale
-	read    kind = "read"  // a read after a sync
-	list    kind = "list"  // getChildren after a sync
-	event   kind = "event"
-	connect kind = "connect" // a new connection, and perhaps a new session
-	expired kind = "expired" // the client learned that its session expired
-	closed  kind = "closed"  // the client closed its session
+	create           kind = "create"
+	set              kind = "set"
+	remove           kind = "delete"
+	check            kind = "check" // a version check in a multi
+	createSequential kind = "next"  // creates a sequential znode; Value is its path
+	createEphemeral  kind = "hold"  // creates an ephemeral znode
+	get              kind = "get"   // a read that may be stale
+	read             kind = "read"  // a read after a sync
+	list             kind = "list"  // getChildren after a sync
+	event            kind = "event"
+	connect          kind = "connect" // a new connection, and perhaps a new session
+	expired          kind = "expired" // the client learned that its session expired
+	closed           kind = "closed"  // the client closed its session
 )
 
 // outcome is the result of an operation as the client knows it.
@@ -67,29 +67,31 @@ const never = time.Duration(math.MaxInt64)
 
 // writes reports whether r is a write.
 func (r *record) writes() bool {
-	return slices.Contains([]kind{create, set, remove, next, hold}, r.Kind)
+	return slices.Contains([]kind{create, set, remove, createSequential, createEphemeral}, r.Kind)
 }
 
 // isReadResult reports whether r is a read that returned either data or an error such as NoNode.
-func (r *record) found() bool { return (r.Kind == get || r.Kind == read) && r.Outcome != unknown }
+func (r *record) isReadResult() bool {
+	return (r.Kind == get || r.Kind == read) && r.Outcome != unknown
+}
 
 // recorder collects the records of all clients.
-type ledger struct {
+type recorder struct {
 	began time.Time
 	mu    sync.Mutex
 	all   []record
 }
 
-func (l *ledger) now() time.Duration { return time.Since(l.began) }
+func (l *recorder) now() time.Duration { return time.Since(l.began) }
 
-func (l *ledger) add(r ...record) {
+func (l *recorder) add(r ...record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.all = append(l.all, r...)
 }
 
 // history returns a copy of the records, with return times set by boundUnknownOutcomes.
-func (l *ledger) history() []record {
+func (l *recorder) history() []record {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := slices.Clone(l.all)

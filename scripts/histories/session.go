@@ -45,7 +45,7 @@ func checkWatches(h []record) []string {
 				delete(armed, r.Path)
 			case w != nil && w.Session != r.Session:
 				delete(armed, r.Path) // the watch belonged to an earlier session
-			case w != nil && changes(r, w):
+			case w != nil && showsChange(r, w):
 				bad = append(bad, fmt.Sprintf("watch: %v came before the event that %v waits for", r, w))
 				delete(armed, r.Path)
 			}
@@ -58,8 +58,8 @@ func checkWatches(h []record) []string {
 }
 
 // showsChange reports whether r reveals that the znode has changed since the read w.
-func changes(r, w *record) bool {
-	if r.found() {
+func showsChange(r, w *record) bool {
+	if r.isReadResult() {
 		return r.Code == wire.CodeNoNode || r.Mzxid > w.Mzxid
 	}
 	return acknowledged(r) && (r.Kind == set || r.Kind == create || r.Kind == remove)
@@ -69,7 +69,7 @@ func changes(r, w *record) bool {
 // from a later listing.
 func checkSequence(h []record) []string {
 	var bad []string
-	named := byCall(h, func(r *record) bool { return r.Kind == next && r.Outcome == done })
+	named := byCall(h, func(r *record) bool { return r.Kind == createSequential && r.Outcome == done })
 	number := func(r *record) int {
 		n, err := strconv.Atoi(r.Value[max(len(r.Value)-10, 0):])
 		if err != nil {
@@ -84,7 +84,7 @@ func checkSequence(h []record) []string {
 		}
 		by[number(r)] = r
 	}
-	floors(named, named, func(r, floor *record) {
+	forEachWithFloor(named, named, func(r, floor *record) {
 		if floor.Zxid != 0 && number(r) <= number(floor) {
 			bad = append(bad, fmt.Sprintf("sequence: %v comes after %v", r, floor))
 		}
@@ -107,25 +107,25 @@ func checkSequence(h []record) []string {
 }
 
 // lifetime bounds when a session ended. It was alive at lastAlive, and closed or expired by deadBy.
-type life struct {
-	seen, gone time.Duration
+type lifetime struct {
+	lastAlive, deadBy time.Duration
 }
 
-// lives returns the lifetime of every session. Only writes and new connections count, because they go through
+// lifetimes returns the lifetime of every session. Only writes and new connections count, because they go through
 // the log: a lagging server still answers reads of an expired session.
-func lives(h []record) map[int64]life {
-	all := map[int64]life{}
+func lifetimes(h []record) map[int64]lifetime {
+	all := map[int64]lifetime{}
 	for i := range h {
 		r := &h[i]
 		l, ok := all[r.Session]
 		if !ok {
-			l.gone = never
+			l.deadBy = never
 		}
 		switch {
 		case r.Kind == expired || (r.Kind == closed && r.Outcome == done):
-			l.gone = min(l.gone, r.Return)
+			l.deadBy = min(l.deadBy, r.Return)
 		case r.Kind == connect || acknowledged(r):
-			l.seen = max(l.seen, r.Call)
+			l.lastAlive = max(l.lastAlive, r.Call)
 		}
 		all[r.Session] = l
 	}
@@ -136,8 +136,8 @@ func lives(h []record) map[int64]life {
 // was closed or expired.
 func checkEphemerals(h []record) []string {
 	var bad []string
-	held := byCall(h, func(r *record) bool { return r.Kind == hold })
-	sessions := lives(h)
+	held := byCall(h, func(r *record) bool { return r.Kind == createEphemeral })
+	sessions := lifetimes(h)
 	for i := range h {
 		l := &h[i]
 		if l.Kind != list || l.Outcome != done {
@@ -153,10 +153,10 @@ func checkEphemerals(h []record) []string {
 			}
 			s := sessions[r.Session]
 			switch {
-			case r.Outcome == done && r.Return < l.Call && l.Return < s.seen && !there[r.Path]:
-				bad = append(bad, fmt.Sprintf("ephemeral: %v, of a session that was alive until %v, is missing in %v", r, s.seen, l))
-			case s.gone < l.Call && there[r.Path]:
-				bad = append(bad, fmt.Sprintf("ephemeral: %v, of a session that was gone at %v, is in %v", r, s.gone, l))
+			case r.Outcome == done && r.Return < l.Call && l.Return < s.lastAlive && !there[r.Path]:
+				bad = append(bad, fmt.Sprintf("ephemeral: %v, of a session that was alive until %v, is missing in %v", r, s.lastAlive, l))
+			case s.deadBy < l.Call && there[r.Path]:
+				bad = append(bad, fmt.Sprintf("ephemeral: %v, of a session that was gone at %v, is in %v", r, s.deadBy, l))
 			}
 		}
 	}

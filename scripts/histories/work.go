@@ -24,23 +24,23 @@ func key(root string, i int) string  { return fmt.Sprintf("%s/k%d", root, i) }
 func twin(root string, i int) string { return fmt.Sprintf("%s%s%d", root, twins, i) }
 
 // worker is a client that runs random operations.
-type work struct {
+type worker struct {
 	*client
 
 	root string
 	n    int
 }
 
-func (w *work) run(ctx context.Context) {
+func (w *worker) run(ctx context.Context) {
 	defer w.drop()
-	for w.ready(ctx) == nil {
+	for w.ensureConnected(ctx) == nil {
 		w.randomOperation(ctx)
 		await.Pause(ctx, time.Duration(w.rng.IntN(6000))*time.Microsecond)
 	}
 }
 
 // randomOperation runs one operation, chosen by percentage.
-func (w *work) randomOperation(ctx context.Context) {
+func (w *worker) randomOperation(ctx context.Context) {
 	path := key(w.root, w.rng.IntN(keys))
 	switch p := w.rng.Float64() * 100; {
 	case p < 18:
@@ -58,23 +58,23 @@ func (w *work) randomOperation(ctx context.Context) {
 	case p < 80:
 		w.get(path, p < 73)
 	case p < 84:
-		w.create(next, w.root+sequence+"/n", wire.FlagSequential)
+		w.create(createSequential, w.root+sequence+"/n", wire.FlagSequential)
 	case p < 88:
-		w.both()
+		w.setTwins()
 	case p < 92:
 		w.get(twin(w.root, 0), false)
-		w.alive(func() { w.get(twin(w.root, 1), false) })
+		w.ifConnected(func() { w.get(twin(w.root, 1), false) })
 	case p < 94:
-		w.checked(path, key(w.root, w.rng.IntN(keys)))
+		w.checkAndSet(path, key(w.root, w.rng.IntN(keys)))
 	case p < 96:
 		w.list(w.root + sessions)
 	case p < 97.5:
-		w.create(hold, fmt.Sprintf("%s%s/%d-%d", w.root, sessions, w.id, w.n), wire.FlagEphemeral)
+		w.create(createEphemeral, fmt.Sprintf("%s%s/%d-%d", w.root, sessions, w.id, w.n), wire.FlagEphemeral)
 	case p < 99.3:
 		w.drop() // resume the session on a random server
 	case p < 99.4:
 		w.drop() // stay disconnected, possibly until the session expires
-		await.Pause(ctx, askedTimeout/2+time.Duration(w.rng.Int64N(int64(askedTimeout))))
+		await.Pause(ctx, requestedTimeout/2+time.Duration(w.rng.Int64N(int64(requestedTimeout))))
 	case p < 99.7:
 		w.close()
 	default:
@@ -84,14 +84,14 @@ func (w *work) randomOperation(ctx context.Context) {
 }
 
 // ifConnected calls f if the connection is still open.
-func (w *work) alive(f func()) {
+func (w *worker) ifConnected(f func()) {
 	if w.nc != nil {
 		f()
 	}
 }
 
 // uniqueValue returns a unique value.
-func (w *work) uniqueValue() string {
+func (w *worker) uniqueValue() string {
 	w.n++
 	return fmt.Sprintf("%d.%d", w.id, w.n)
 }
@@ -118,7 +118,7 @@ func valueOf(data []byte) string {
 
 // finish completes r from the reply or error, and adds it to the history. It reports whether the operation
 // succeeded.
-func (w *work) end(r record, got reply, err error) bool {
+func (w *worker) finish(r record, got reply, err error) bool {
 	r.Return = w.log.now()
 	r.Zxid = got.Zxid
 	r.Code = got.Err
@@ -136,19 +136,19 @@ func (w *work) end(r record, got reply, err error) bool {
 	return r.Outcome == done
 }
 
-func (w *work) create(k kind, path string, flags int32) {
+func (w *worker) create(k kind, path string, flags int32) {
 	r := record{Kind: k, Path: path, Value: w.uniqueValue(), Call: w.log.now()}
 	got, err := w.call(wire.OpCreate, &wire.CreateRequest{Path: path, Data: padded(r.Value), ACL: wire.WorldACL(), Flags: flags})
-	if k == next && err == nil && got.Err == wire.CodeOK {
+	if k == createSequential && err == nil && got.Err == wire.CodeOK {
 		var made wire.CreateResponse
 		d := wire.NewDecoder(got.Body)
 		made.Decode(&d)
 		r.Value = made.Path
 	}
-	w.end(r, got, err)
+	w.finish(r, got, err)
 }
 
-func (w *work) set(path string, version int32) {
+func (w *worker) set(path string, version int32) {
 	r := record{Kind: set, Path: path, Value: w.uniqueValue(), Version: version, Call: w.log.now()}
 	got, err := w.call(wire.OpSetData, &wire.SetDataRequest{Path: path, Data: padded(r.Value), Version: version})
 	if err == nil && got.Err == wire.CodeOK {
@@ -157,22 +157,22 @@ func (w *work) set(path string, version int32) {
 		stat.Decode(&d)
 		r.Made, r.Mzxid = stat.Version, stat.Mzxid
 	}
-	w.end(r, got, err)
+	w.finish(r, got, err)
 }
 
-func (w *work) remove(path string, version int32) {
+func (w *worker) remove(path string, version int32) {
 	r := record{Kind: remove, Path: path, Version: version, Call: w.log.now()}
 	got, err := w.call(wire.OpDelete, &wire.DeleteRequest{Path: path, Version: version})
-	w.end(r, got, err)
+	w.finish(r, got, err)
 }
 
 // get reads a znode without a sync, so the result may be stale.
-func (w *work) get(path string, watch bool) (record, bool) {
+func (w *worker) get(path string, watch bool) (record, bool) {
 	return w.getAndRecord(record{Kind: get, Path: path, Watch: watch, Call: w.log.now()})
 }
 
 // read reads a znode after a sync.
-func (w *work) read(path string) (record, bool) {
+func (w *worker) read(path string) (record, bool) {
 	r := record{Kind: read, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
@@ -180,7 +180,7 @@ func (w *work) read(path string) (record, bool) {
 	return w.getAndRecord(r)
 }
 
-func (w *work) getAndRecord(r record) (record, bool) {
+func (w *worker) getAndRecord(r record) (record, bool) {
 	got, err := w.call(wire.OpGetData, &wire.PathWatchRequest{Path: r.Path, Watch: r.Watch})
 	if err == nil && got.Err == wire.CodeOK {
 		var data wire.GetDataResponse
@@ -193,11 +193,11 @@ func (w *work) getAndRecord(r record) (record, bool) {
 			w.watched[r.Path] = true
 		}
 	}
-	return r, w.end(r, got, err)
+	return r, w.finish(r, got, err)
 }
 
 // list reads the children of a znode after a sync.
-func (w *work) list(path string) (record, bool) {
+func (w *worker) list(path string) (record, bool) {
 	r := record{Kind: list, Path: path, Call: w.log.now()}
 	if got, err := w.call(wire.OpSync, &wire.PathRequest{Path: path}); err != nil || got.Err != wire.CodeOK {
 		return r, false
@@ -209,11 +209,11 @@ func (w *work) list(path string) (record, bool) {
 		children.Decode(&d)
 		r.Names = append([]string{}, children.Children...)
 	}
-	return r, w.end(r, got, err)
+	return r, w.finish(r, got, err)
 }
 
 // setTwins sets both twin znodes to the same value in one multi.
-func (w *work) both() {
+func (w *worker) setTwins() {
 	value, call := w.uniqueValue(), w.log.now()
 	var m wire.MultiRequest
 	var rs []record
@@ -225,7 +225,7 @@ func (w *work) both() {
 }
 
 // checkAndSet reads a, and then sets b in a multi that checks that a's version is unchanged.
-func (w *work) checked(a, b string) {
+func (w *worker) checkAndSet(a, b string) {
 	seen, ok := w.get(a, false)
 	if !ok || a == b {
 		return
@@ -238,11 +238,11 @@ func (w *work) checked(a, b string) {
 }
 
 // multi sends m and records its results. rs has one record per operation.
-func (w *work) multi(m *wire.MultiRequest, rs []record) {
+func (w *worker) multi(m *wire.MultiRequest, rs []record) {
 	got, err := w.call(wire.OpMulti, m)
 	if err != nil {
 		for _, r := range rs {
-			w.end(r, got, err)
+			w.finish(r, got, err)
 		}
 		return
 	}
@@ -261,16 +261,16 @@ func (w *work) multi(m *wire.MultiRequest, rs []record) {
 		got.Err = res.Err
 		r.Made = res.Stat.Version
 		r.Mzxid = res.Stat.Mzxid
-		w.end(r, got, nil)
+		w.finish(r, got, nil)
 	}
 }
 
 // close closes the session.
-func (w *work) close() {
+func (w *worker) close() {
 	r := record{Kind: closed, Call: w.log.now()}
 	got, err := w.call(wire.OpCloseSession, nil)
 	if err == nil && got.Err == wire.CodeOK {
-		w.end(r, got, nil)
+		w.finish(r, got, nil)
 	}
 	w.drop()
 	w.forget()

@@ -21,8 +21,8 @@ const (
 )
 
 const (
-	paper = "#14181f"
-	ink   = "#d5dae2"
+	backgroundColour = "#14181f"
+	textColour       = "#d5dae2"
 )
 
 // draw renders the screen as SVG.
@@ -30,7 +30,7 @@ func draw(screen *vt.SafeEmulator) []byte {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" width="%.0f" height="%d" font-family="ui-monospace,Menlo,Consolas,monospace" font-size="14">`+"\n",
 		columns*charWidth+24, rows*charHeight+24)
-	b.WriteString(`<rect width="100%" height="100%" rx="8" fill="` + paper + `"/>` + "\n")
+	b.WriteString(`<rect width="100%" height="100%" rx="8" fill="` + backgroundColour + `"/>` + "\n")
 	for y := range rows {
 		for x := 0; x < columns; {
 			first := screen.CellAt(x, y)
@@ -44,7 +44,7 @@ func draw(screen *vt.SafeEmulator) []byte {
 				text.WriteString(c.Content)
 				n += max(1, c.Width)
 			}
-			run(&b, first.Style, text.String(), x, y, n)
+			drawSpan(&b, first.Style, text.String(), x, y, n)
 			x += n
 		}
 	}
@@ -52,9 +52,9 @@ func draw(screen *vt.SafeEmulator) []byte {
 	return b.Bytes()
 }
 
-// run draws text of one style that takes n columns.
-func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
-	front, back := colour(style.Fg, ink), colour(style.Bg, paper)
+// drawSpan draws text of one style that takes n columns.
+func drawSpan(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
+	front, back := colour(style.Fg, textColour), colour(style.Bg, backgroundColour)
 	if style.Attrs&uv.AttrReverse != 0 {
 		front, back = back, front
 	}
@@ -66,7 +66,7 @@ func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 		attributes += ` opacity="0.6"`
 	}
 	left, top := 12+float64(x)*charWidth, 12+y*charHeight
-	if back != paper {
+	if back != backgroundColour {
 		fmt.Fprintf(b, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s"/>`+"\n", left, top, float64(n)*charWidth, charHeight, back)
 	}
 	if strings.TrimSpace(text) == "" {
@@ -76,8 +76,8 @@ func run(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 		left, top+13, front, attributes, float64(n)*charWidth, html.EscapeString(text))
 }
 
-// basic are the colours 0 to 15 of a terminal.
-var basic = []string{
+// ansiColours are the colours 0 to 15 of a terminal.
+var ansiColours = []string{
 	"#20262e", "#e06c75", "#98c379", "#d8b26e", "#61afef", "#c678dd", "#3a9fb0", "#c8ccd4",
 	"#6b7482", "#ff8a93", "#b5e08f", "#f0cf8e", "#86c6ff", "#dba1f0", "#6fd3e0", "#ffffff",
 }
@@ -88,7 +88,7 @@ func colour(c color.Color, usual string) string {
 	case nil:
 		return usual
 	case ansi.BasicColor:
-		return basic[c]
+		return ansiColours[c]
 	}
 	r, g, b, _ := c.RGBA()
 	return fmt.Sprintf("#%02x%02x%02x", r>>8, g>>8, b>>8)

@@ -100,7 +100,7 @@ func typeAll(screen *vt.SafeEmulator, master *os.File) error {
 	typed := ""
 	for _, step := range script {
 		want := regexp.MustCompile(step.wait)
-		err := until(screen, func(text string) bool {
+		err := waitForScreen(screen, func(text string) bool {
 			i := 0
 			if typed != "" {
 				i = strings.LastIndex(text, typed)
@@ -121,7 +121,7 @@ func typeAll(screen *vt.SafeEmulator, master *os.File) error {
 	return nil
 }
 
-func until(screen *vt.SafeEmulator, f func(text string) bool) error {
+func waitForScreen(screen *vt.SafeEmulator, f func(text string) bool) error {
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if f(strings.Join(lines(screen), "\n")) {
 			return nil

@@ -34,12 +34,12 @@ func Main(m *testing.M) {
 	if os.Getenv("ZOOCTL_TEST_MAIN") != "" {
 		os.Exit(cmd.Main(os.Args[1:]))
 	}
-	testscript.Main(m, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(via(os.Args[1:]))) }})
+	testscript.Main(m, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(wrapInShell(os.Args[1:]))) }})
 }
 
-// via turns a command line into a 'zooctl shell -c' line if the script runs in shell mode. It leaves shell and
+// wrapInShell turns a command line into a 'zooctl shell -c' line if the script runs in shell mode. It leaves shell and
 // demo as they are.
-func via(args []string) []string {
+func wrapInShell(args []string) []string {
 	if os.Getenv("VIA") != "shell" || len(args) == 0 || args[0] == "shell" || args[0] == "demo" {
 		return args
 	}
@@ -61,7 +61,7 @@ func Start(t *testing.T) *Ensemble {
 	if spec.Engine == "" {
 		spec.Engine = "embedded"
 	}
-	testport.HoldUsual(t)
+	testport.HoldDefaultPort(t)
 	cluster, status, err := localcluster.Temporary(t.Context(), spec)
 	if err != nil {
 		t.Fatal(err)
@@ -89,13 +89,13 @@ func (e *Ensemble) Run(t *testing.T, mode string, update bool, files []string) {
 
 func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string) testscript.Params {
 	t.Helper()
-	samples, err := sampleFolder()
+	samples, err := sampleDir()
 	if err != nil {
 		t.Fatal(err)
 	}
 	workRoot, homePattern := "", "zh-"
 	if mode == "shell" {
-		workRoot, homePattern = awkwardFolder(t), awkwardName+"*"
+		workRoot, homePattern = awkwardDir(t), awkwardName+"*"
 	}
 	return testscript.Params{
 		WorkdirRoot: workRoot,
@@ -119,7 +119,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // or every process costs a second under -race
-			endIfStuck(env)
+			killIfStuck(env)
 			return shortHome(env, homePattern)
 		},
 	}
@@ -130,7 +130,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 const awkwardName = "z [a] *"
 
 // awkwardDir creates a parent for the scripts' working directories, with awkwardName in its name.
-func awkwardFolder(t *testing.T) string {
+func awkwardDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", awkwardName+"*")
 	if err != nil {
@@ -142,7 +142,7 @@ func awkwardFolder(t *testing.T) string {
 
 // sampleDir returns the path of testdata/datadir, which holds sample Apache ZooKeeper data directories. It
 // works from any package directory.
-func sampleFolder() (string, error) {
+func sampleDir() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, missing := os.Stat(filepath.Join(dir, "go.mod")); missing == nil {

@@ -13,19 +13,19 @@ import (
 )
 
 // scriptTimeout limits a script's run time. The longest scripts take ten seconds on an idle machine.
-const patience = 3 * time.Minute
+const scriptTimeout = 3 * time.Minute
 
 // killIfStuck kills a script's processes after scriptTimeout, so that only this script fails, with its log
 // and a process list. testscript alone would signal only its direct child, and then wait for every process
 // that shares the child's output.
-func endIfStuck(env *testscript.Env) {
+func killIfStuck(env *testscript.Env) {
 	mark := "WORK=" + env.WorkDir + "\x00"
 	ended, stopped := make(chan struct{}), make(chan struct{})
 	var report strings.Builder
 	go func() {
 		defer close(stopped)
 		// Go programs print their stacks on SIGQUIT.
-		for wait, signal := patience, syscall.SIGQUIT; ; wait, signal = time.Second, syscall.SIGKILL {
+		for wait, signal := scriptTimeout, syscall.SIGQUIT; ; wait, signal = time.Second, syscall.SIGKILL {
 			select {
 			case <-ended:
 				return
@@ -43,7 +43,7 @@ func endIfStuck(env *testscript.Env) {
 		close(ended)
 		<-stopped
 		if report.Len() > 0 {
-			env.T().Fatal("the script was stuck for ", patience, ", with these processes:", report.String())
+			env.T().Fatal("the script was stuck for ", scriptTimeout, ", with these processes:", report.String())
 		}
 	})
 }

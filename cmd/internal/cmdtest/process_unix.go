@@ -39,7 +39,7 @@ func Start(t *testing.T, servers string, args ...string) *Process {
 		_ = p.Process.Kill()
 		_ = p.Wait()
 		if t.Failed() {
-			t.Logf("%q: %v: %s", args, p.ProcessState, p.Said())
+			t.Logf("%q: %v: %s", args, p.ProcessState, p.OutputSoFar())
 		}
 	})
 	return p
@@ -49,12 +49,12 @@ func Start(t *testing.T, servers string, args ...string) *Process {
 func Run(t *testing.T, status int, servers string, args ...string) string {
 	t.Helper()
 	p := Start(t, servers, args...)
-	p.Ends(status)
-	return p.Said()
+	p.ExpectExit(status)
+	return p.OutputSoFar()
 }
 
 // OutputSoFar returns the combined stdout and stderr written so far.
-func (p *Process) Said() string {
+func (p *Process) OutputSoFar() string {
 	b, err := os.ReadFile(p.out)
 	if err != nil {
 		p.t.Error(err)
@@ -63,7 +63,7 @@ func (p *Process) Said() string {
 }
 
 // ExpectExit waits for the process to exit and checks its exit code.
-func (p *Process) Ends(status int) {
+func (p *Process) ExpectExit(status int) {
 	p.t.Helper()
 	late := time.AfterFunc(clustertest.Patience, func() { _ = p.Process.Kill() })
 	defer late.Stop()

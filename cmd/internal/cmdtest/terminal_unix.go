@@ -35,7 +35,7 @@ func Open(t *testing.T, args ...string) Window {
 
 // ExpectCleanExit waits for zooctl to exit with status, and checks that it leaves no processes or temporary
 // files behind.
-func (w Window) EndsClean(status int) {
+func (w Window) ExpectCleanExit(status int) {
 	w.t.Helper()
 	if got := w.Ends(); got != status {
 		w.t.Errorf("status %d (%v), want %d", got, w.Cmd.ProcessState, status)

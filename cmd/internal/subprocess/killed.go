@@ -13,7 +13,7 @@ import (
 )
 
 // unitStopDelay is the time allowed for a sender such as systemd to signal all processes of a unit.
-const unitTime = 200 * time.Millisecond
+const unitStopDelay = 200 * time.Millisecond
 
 // UntilKilled returns a context that is cancelled when a signal is sent to this background process alone.
 // That is how a script gives up a resource that has no release command. If all the script's processes are
@@ -22,13 +22,13 @@ const unitTime = 200 * time.Millisecond
 func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(parent)
 	received := make(chan os.Signal, 1)
-	signal.Notify(received, endSignals()...)
-	wasSignalled := startWitness()
+	signal.Notify(received, terminationSignals()...)
+	wasSignalled := startSentinel()
 	var listening sync.WaitGroup
 	listening.Go(func() { // returns at the latest when ctx is cancelled
 		select {
 		case <-received:
-			await.Pause(ctx, unitTime)
+			await.Pause(ctx, unitStopDelay)
 		case <-ctx.Done():
 		}
 		if !wasSignalled() {
@@ -44,7 +44,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 
 // startSentinel tries to start an idle shell that exits with this process. finish stops the shell and reports
 // whether a signal had killed it first.
-func startWitness() (finish func() (signalled bool)) {
+func startSentinel() (finish func() (signalled bool)) {
 	none := func() bool { return false }
 	// Give the sentinel a holder's environment and its own Unix session, so that an outer zooctl does not
 	// count it as part of its job.

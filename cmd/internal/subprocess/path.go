@@ -19,19 +19,19 @@ const programName = "zooctl"
 // WithZooctlOnPath returns an environment in which a job finds zooctl, also under cron or after 'go run'.
 // Any zooctl on the PATH comes first. nil stands for the environment of this process.
 func WithZooctlOnPath(env []string) []string {
-	folder := missingFolder()
-	if folder == "" {
+	dir := extraPathDir()
+	if dir == "" {
 		return env
 	}
 	env = (&exec.Cmd{Env: env}).Environ()
 	i := slices.IndexFunc(env, isPath)
 	switch {
 	case i < 0:
-		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+folder) // a shell's default
+		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir) // a shell's default
 	case env[i] == "PATH=":
-		env[i] += folder
+		env[i] += dir
 	default:
-		env[i] += string(filepath.ListSeparator) + folder
+		env[i] += string(filepath.ListSeparator) + dir
 	}
 	return env
 }
@@ -43,7 +43,7 @@ func isPath(entry string) bool {
 }
 
 // extraPathDir returns a directory that contains this program, or "" if PATH already has a zooctl.
-var missingFolder = sync.OnceValue(func() string {
+var extraPathDir = sync.OnceValue(func() string {
 	if _, err := exec.LookPath(programName); err == nil {
 		return ""
 	}
@@ -51,32 +51,32 @@ var missingFolder = sync.OnceValue(func() string {
 	if err != nil {
 		return ""
 	}
-	return folderWith(program, userdir.State(os.Getenv))
+	return dirWithZooctl(program, userdir.State(os.Getenv))
 })
 
 // dirWithZooctl returns a directory in which program is available as "zooctl", or "". It prefers the
 // program's own directory, unless that is world-writable. Otherwise it creates a directory with a symlink
 // below state.
-func folderWith(program, state string) string {
-	folder := filepath.Dir(program)
+func dirWithZooctl(program, state string) string {
+	dir := filepath.Dir(program)
 	if runtime.GOOS == "windows" { // Windows has no permission bits, and symlinks need a privilege
 		if strings.EqualFold(filepath.Base(program), programName+".exe") {
-			return folder
+			return dir
 		}
 		return ""
 	}
-	info, err := os.Stat(folder)
-	if err == nil && filepath.Base(program) == programName && info.Mode().Perm()&0o002 == 0 && !strings.ContainsRune(folder, filepath.ListSeparator) {
-		return folder
+	info, err := os.Stat(dir)
+	if err == nil && filepath.Base(program) == programName && info.Mode().Perm()&0o002 == 0 && !strings.ContainsRune(dir, filepath.ListSeparator) {
+		return dir
 	}
-	folder = filepath.Join(state, "bin", fmt.Sprintf("%.8x", sha256.Sum256([]byte(program))))
-	if state == "" || os.MkdirAll(folder, 0o700) != nil {
+	dir = filepath.Join(state, "bin", fmt.Sprintf("%.8x", sha256.Sum256([]byte(program))))
+	if state == "" || os.MkdirAll(dir, 0o700) != nil {
 		return ""
 	}
-	link := filepath.Join(folder, programName)
+	link := filepath.Join(dir, programName)
 	_ = os.Symlink(program, link) // it may exist
 	if target, err := os.Readlink(link); err != nil || target != program {
 		return ""
 	}
-	return folder
+	return dir
 }

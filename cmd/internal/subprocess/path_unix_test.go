@@ -24,7 +24,7 @@ func TestFolderWithZooctlHoldsNothingThatOthersCanPlant(t *testing.T) {
 			t.Fatal("set-up failed")
 		}
 		for range 2 { // the second time the link exists
-			folder := folderWith(program, state)
+			folder := dirWithZooctl(program, state)
 			if found, _ := os.ReadFile(filepath.Join(folder, "zooctl")); string(found) != name || (folder != own) != c.linked {
 				t.Errorf("%s: %q has %q", name, folder, found)
 			}

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Loss returns the failure of a job that has lost its lock, permit or leadership at path.
-func Loss(op, path string, o runner.Outcome) error {
+// LeaseLostError returns the failure of a job that has lost its lock, permit or leadership at path.
+func LeaseLostError(op, path string, o runner.Outcome) error {
 	why := cmp.Or(o.LostErr, failure.ErrExpired)
 	hint := "its command ended before another client could take over"
 	if o.Overdue || o.Unsignalled || errors.Is(why, lease.ErrDeleted) || errors.Is(why, ops.ErrSessionExpired) {

@@ -32,7 +32,7 @@ func SignalOf(ctx context.Context, err error) (syscall.Signal, bool) {
 
 // terminationSignals returns the signals that ask this program to exit. It omits SIGHUP and SIGQUIT if they
 // were ignored at startup, as under nohup.
-func endSignals() []os.Signal {
+func terminationSignals() []os.Signal {
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGQUIT} {
 		if !signal.Ignored(s) {
@@ -64,7 +64,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 	}
 	ctx, cancel := context.WithCancelCause(parent)
 	received := make(chan os.Signal, 4)
-	signal.Notify(received, append(endSignals(), syscall.SIGPIPE)...)
+	signal.Notify(received, append(terminationSignals(), syscall.SIGPIPE)...)
 	var first time.Time
 	handle := func(sig os.Signal) {
 		number, _ := sig.(syscall.Signal)
@@ -78,7 +78,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		case first.IsZero():
 			first = time.Now()
 			cancel(Signalled{number})
-		case time.Since(first) > leasetime.SameRequest:
+		case time.Since(first) > leasetime.DuplicateSignalWindow:
 			ownprocess.Raise(number)
 			Kill() // fallback for systems without signals
 		}
@@ -160,10 +160,10 @@ func hasTerminal() bool {
 // A later signal cancels ctx. stop restores the normal handling.
 func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, begin context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
-	begin, enough := context.WithCancel(ctx)
+	begin, stopNewWork := context.WithCancel(ctx)
 	received := make(chan os.Signal, 4)
 	if s != nil {
-		signal.Notify(received, endSignals()...)
+		signal.Notify(received, terminationSignals()...)
 	}
 	restore := s.Suspend()
 	done := make(chan struct{})
@@ -178,8 +178,8 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 				case !ok:
 					return
 				case !asked:
-					asked, same = true, time.After(leasetime.SameRequest)
-					enough()
+					asked, same = true, time.After(leasetime.DuplicateSignalWindow)
+					stopNewWork()
 				case same == nil:
 					cancel(Signalled{number})
 				}
@@ -194,7 +194,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 		signal.Stop(received)
 		close(received)
 		<-done
-		enough()
+		stopNewWork()
 		cancel(nil)
 	}
 }

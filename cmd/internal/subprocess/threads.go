@@ -17,7 +17,7 @@ func UseOneProcessor() {
 
 // PrepareWorkerThreads limits a worker to one processor and starts its threads in advance, because its jobs
 // may exhaust the process limit.
-func KeepThreadsFew() {
+func PrepareWorkerThreads() {
 	UseOneProcessor()
 	ownprocess.ReserveThreads(2)
 }

@@ -112,11 +112,11 @@ func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 	s.Until("the screen in "+file, func() bool { return masked() == string(want) })
 }
 
-var moments = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d|0x[0-9a-f]+|127\.0\.0\.1:\d+`)
+var volatilePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d|0x[0-9a-f]+|127\.0\.0\.1:\d+`)
 
 // maskVolatile masks timestamps, hexadecimal IDs and local addresses.
 func maskVolatile(text string) string {
-	return moments.ReplaceAllStringFunc(text, func(m string) string {
+	return volatilePattern.ReplaceAllStringFunc(text, func(m string) string {
 		if strings.HasPrefix(m, "0x") {
 			return "0x9"
 		}

@@ -28,12 +28,12 @@ func (l *Loader) Client() (*Client, error) {
 		case name != "":
 			s.Value = strings.TrimSpace(s.Value)
 			c.byName[name] = s
-		case !ours && Spelling(key) == "client.secure", !ours && hidesSwitch(s):
+		case !ours && CanonicalKey(key) == "client.secure", !ours && isMalformedTLSKey(s):
 			return nil, s.errorf("it does not turn TLS on: want a line %sclient.secure=true", prefix)
 		case !ours && IsSecurityKey(key) && !warned[s.File]:
 			warned[s.File] = true
 			c.warn(s, "no effect, as in Java: the keys of ZooKeeper's client begin with %q", prefix)
-		case !ours, slices.Contains(needlessKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
+		case !ours, slices.Contains(ignoredKeys(), lower), strings.HasPrefix(lower, "ssl.quorum."):
 		case IsSecurityKey(key), strings.HasPrefix(lower, "client.sec"):
 			return nil, s.errorf("not a known setting: correct or remove it")
 		case !s.Flag:
@@ -45,7 +45,7 @@ func (l *Loader) Client() (*Client, error) {
 
 // isMalformedTLSKey reports whether s contains the key that enables TLS behind stray text, such as -D or a
 // quote.
-func hidesSwitch(s Setting) bool {
+func isMalformedTLSKey(s Setting) bool {
 	lower := strings.ToLower(s.Key)
 	return strings.Contains(lower, prefix+"client.secure") || strings.Contains(lower, prefix+"ssl.client.enable")
 }
@@ -93,10 +93,10 @@ func (c *Client) firstSet(names ...string) Setting {
 
 // boolean returns a boolean setting, or fallback if it is not set. It rejects values other than true and
 // false. Java treats them as false, so a typo would disable a protection.
-func (c *Client) boolean(name string, usual bool) (bool, error) {
+func (c *Client) boolean(name string, fallback bool) (bool, error) {
 	s, found := c.byName[name]
 	if !found {
-		return usual, nil
+		return fallback, nil
 	}
 	return s.boolean()
 }

@@ -151,11 +151,11 @@ func (c *Client) passwordModule(line int, o options, login *Login) error {
 	return nil
 }
 
-func (o options) boolean(name string, usual bool) (bool, error) {
+func (o options) boolean(name string, fallback bool) (bool, error) {
 	if s, found := o[name]; found {
 		return s.boolean()
 	}
-	return usual, nil
+	return fallback, nil
 }
 
 func (c *Client) kerberosModule(line int, o options, login *Login) error {

@@ -40,7 +40,7 @@ func (c *Client) UnusedTLS() error {
 
 // TLS returns the settings of a client that has TLS turned on.
 func (c *Client) TLS() (t TLS, err error) {
-	if err := c.refuseUnsupportedTLS(); err != nil {
+	if err := c.rejectUnsupportedTLS(); err != nil {
 		return t, err
 	}
 	if t.Key, err = c.store("ssl.keyStore."); err != nil {
@@ -58,7 +58,7 @@ func (c *Client) TLS() (t TLS, err error) {
 	if err != nil {
 		return t, err
 	}
-	if t.AnyName, err = c.anyName(); err != nil {
+	if t.AnyName, err = c.skipsHostnameCheck(); err != nil {
 		return t, err
 	}
 	if s := c.firstSet("ssl.enabledProtocols", "jdk.tls.client.protocols", "ssl.protocol"); s.Value != "TLS" {
@@ -75,7 +75,7 @@ func (c *Client) TLS() (t TLS, err error) {
 	return t, nil
 }
 
-func (c *Client) refuseUnsupportedTLS() error {
+func (c *Client) rejectUnsupportedTLS() error {
 	for _, name := range []string{"ssl.crl", "ssl.ocsp", "com.sun.net.ssl.checkRevocation"} {
 		on, err := c.boolean(name, false)
 		if err != nil {
@@ -112,7 +112,7 @@ func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, erro
 
 // skipsHostnameCheck reports whether hostname verification is disabled. As in Kafka, Kafka's key overrides
 // ZooKeeper's.
-func (c *Client) anyName() (bool, error) {
+func (c *Client) skipsHostnameCheck() (bool, error) {
 	s, found := c.byName["ssl.endpoint.identification.algorithm"]
 	if !found {
 		checks, err := c.boolean("ssl.hostnameVerification", true)

@@ -13,14 +13,14 @@ const (
 
 // flagVariables returns the environment variables that hold JVM flags. Later variables override earlier ones,
 // as in Apache's scripts.
-func flagVariables(side string) []string {
-	return []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", side, "JVMFLAGS", "_JAVA_OPTIONS"}
+func flagVariables(roleVar string) []string {
+	return []string{"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "KAFKA_OPTS", roleVar, "JVMFLAGS", "_JAVA_OPTIONS"}
 }
 
 // AddEnvironment adds the -D flags from the environment variables read by the JVM and by ZooKeeper's and
 // Kafka's scripts. roleVar is ClientFlags or ServerFlags.
-func (l *Loader) AddEnvironment(side string) error {
-	for _, name := range flagVariables(side) {
+func (l *Loader) AddEnvironment(roleVar string) error {
+	for _, name := range flagVariables(roleVar) {
 		if err := l.addVariable(name, l.Getenv(name), Setting{File: name}); err != nil {
 			return inFile(name, err)
 		}

@@ -28,7 +28,7 @@ func parseJAAS(text string) ([]section, error) {
 		if err != nil || name.kind == endOfText {
 			return all, err
 		}
-		if name.kind == sign {
+		if name.kind == punctuation {
 			return nil, errorAt(s.line, "the name of a section is missing before %q", name.text)
 		}
 		found := section{name: name.text, line: s.line}

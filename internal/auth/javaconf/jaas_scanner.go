@@ -5,9 +5,9 @@ import "strings"
 type tokenKind int
 
 const (
-	endOfText tokenKind = iota
-	word                // with or without quotes
-	sign                // one of {};=
+	endOfText   tokenKind = iota
+	word                  // with or without quotes
+	punctuation           // one of {};=
 )
 
 type token struct {
@@ -15,7 +15,7 @@ type token struct {
 	text string
 }
 
-func (t token) is(text string) bool { return t.kind == sign && t.text == text }
+func (t token) is(text string) bool { return t.kind == punctuation && t.text == text }
 
 // jaasScanner tokenizes a JAAS file.
 type jaasScanner struct {
@@ -38,7 +38,7 @@ func (s *jaasScanner) next() (token, error) {
 	switch c := s.text[0]; {
 	case strings.IndexByte("{};=", c) >= 0:
 		s.text = s.text[1:]
-		return token{sign, string(c)}, nil
+		return token{punctuation, string(c)}, nil
 	case c == '"' || c == '\'':
 		return s.quoted(c)
 	}

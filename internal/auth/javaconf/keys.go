@@ -32,7 +32,7 @@ func clientKeys() []string {
 // ignoredKeys returns the keys that are safe to ignore because they affect neither a client's identity nor
 // whom it trusts. They select Java classes, tune timers, or are meant for servers, which share JVMFLAGS with
 // clients. The keys are lower-case and have no prefix.
-func needlessKeys() []string {
+func ignoredKeys() []string {
 	return []string{
 		"clientcnxnsocket", "ssl.sslprovider", "ssl.handshakedetectiontimeoutmillis", "kinit", "kerberos.minrelogintimems",
 		"max.in.flight.requests", "sync.time.ms", "metadata.migration.enable",
@@ -53,7 +53,7 @@ func jvmKeys() []string {
 
 // CanonicalKey converts an unprefixed key to ZooKeeper's spelling. Kafka writes keys in lower case and
 // renames some. Unknown keys are returned unchanged.
-func Spelling(key string) string {
+func CanonicalKey(key string) string {
 	lower := strings.ToLower(key)
 	switch lower {
 	case "ssl.client.enable":
@@ -94,7 +94,7 @@ func (s Setting) clientName() string {
 		return s.Key
 	}
 	key, ours := cutPrefix(s.Key)
-	if key = Spelling(key); ours && IsClientKey(key) {
+	if key = CanonicalKey(key); ours && IsClientKey(key) {
 		return key
 	}
 	return ""

@@ -16,7 +16,7 @@ func isScript(text string) bool {
 				break
 			}
 			name, _, assigns := strings.Cut(word, "=")
-			if assigns && holdsFlags(strings.TrimSuffix(name, "+")) {
+			if assigns && isFlagVariable(strings.TrimSuffix(name, "+")) {
 				return true
 			}
 		}
@@ -24,7 +24,7 @@ func isScript(text string) bool {
 	return false
 }
 
-func holdsFlags(name string) bool {
+func isFlagVariable(name string) bool {
 	return name == ServerFlags || slices.Contains(flagVariables(ClientFlags), name)
 }
 
@@ -87,7 +87,7 @@ func (s *script) statement() error {
 		case assigns && isName(name):
 			v := variable{value: value, line: line, unknown: word.unknown}
 			if appends {
-				v = s.variables[name].plus(v)
+				v = s.variables[name].concat(v)
 			}
 			s.variables[name] = v
 			last = name
@@ -97,7 +97,7 @@ func (s *script) statement() error {
 		case last != "" && strings.HasPrefix(word.value, "-"): // systemd and Docker environment files allow unquoted spaces
 			word.value = " " + word.value
 			word.line = line
-			s.variables[last] = s.variables[last].plus(word)
+			s.variables[last] = s.variables[last].concat(word)
 		default:
 			return errors.New("not a variable assignment")
 		}
@@ -110,7 +110,7 @@ func (s *script) statement() error {
 
 var errTooLarge = errors.New("the variables grow too large")
 
-func (v variable) plus(more variable) variable {
+func (v variable) concat(more variable) variable {
 	more.value = v.value + more.value
 	if v.unknown != nil {
 		more.unknown = v.unknown
@@ -207,7 +207,7 @@ func (s *script) expansion() variable {
 // lookUp returns a variable from the script, falling back to the environment. Variables that hold JVM flags
 // never come from the environment.
 func (s *script) lookUp(name string) variable {
-	if v, found := s.variables[name]; found || holdsFlags(name) {
+	if v, found := s.variables[name]; found || isFlagVariable(name) {
 		return v
 	}
 	if value := s.getenv(name); value != "" {

@@ -11,7 +11,7 @@ import (
 // account holds the process-wide login state for one version of a keytab. All sessions share it, because a
 // KDC locks a principal out after a few failed logins.
 type account struct {
-	turn chan struct{} // semaphore held during a login
+	loginSem chan struct{} // semaphore held during a login
 
 	mu    sync.Mutex
 	state accountState
@@ -20,10 +20,10 @@ type account struct {
 type accountState struct {
 	tgt     credential
 	renewAt time.Time
-	refusal error // set once the KDC has rejected the key
+	keyErr  error // set once the KDC has rejected the key
 }
 
-type accountName struct {
+type accountKey struct {
 	Config, Keytab string
 	Client         principal
 	Version        keytabVersion
@@ -32,8 +32,8 @@ type accountName struct {
 // accounts maps accountKey to *account.
 var accounts sync.Map
 
-func accountOf(name accountName) *account {
-	a, _ := accounts.LoadOrStore(name, &account{turn: make(chan struct{}, 1)})
+func accountOf(name accountKey) *account {
+	a, _ := accounts.LoadOrStore(name, &account{loginSem: make(chan struct{}, 1)})
 	return a.(*account) //nolint:errcheck // nothing else is stored
 }
 
@@ -41,8 +41,8 @@ func accountOf(name accountName) *account {
 // passed. It never retries keys that the KDC has rejected.
 func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, error) {
 	select {
-	case a.turn <- struct{}{}:
-		defer func() { <-a.turn }()
+	case a.loginSem <- struct{}{}:
+		defer func() { <-a.loginSem }()
 	case <-ctx.Done():
 		return credential{}, noKDC("no KDC of the realm %s answers in time; check the KDC and its address in krb5.conf", keys.client.Realm)
 	}
@@ -50,14 +50,14 @@ func (a *account) tgt(ctx context.Context, k kdcs, keys *keys) (credential, erro
 	if time.Now().Before(s.renewAt) {
 		return s.tgt, nil
 	}
-	if s.refusal != nil {
-		return credential{}, s.refusal
+	if s.keyErr != nil {
+		return credential{}, s.keyErr
 	}
 	tgt, err := k.login(ctx, keys)
 	if err == nil {
 		s.tgt, s.renewAt = tgt, halfway(tgt.End)
 	} else if errors.Is(err, errKeyRefused) {
-		s.refusal = err
+		s.keyErr = err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

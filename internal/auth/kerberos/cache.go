@@ -41,12 +41,12 @@ func (p profile) defaultCache() string { return p.path("default_ccache_name", "/
 
 // path returns a [libdefaults] setting, or fallback if it is not set, with MIT's parameters such as %{uid}
 // expanded.
-func (p profile) path(setting, usual string) string {
+func (p profile) path(setting, fallback string) string {
 	uid := strconv.Itoa(os.Getuid())
 	return strings.NewReplacer(
 		"%{uid}", uid, "%{USERID}", uid, "%{euid}", strconv.Itoa(os.Geteuid()), "%{TEMP}", os.TempDir(),
 		"%{username}", cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME")), "%{null}", "",
-	).Replace(slices.Concat(p.values("libdefaults", setting), []string{usual})[0])
+	).Replace(slices.Concat(p.values("libdefaults", setting), []string{fallback})[0])
 }
 
 // loadCache reads client's ticket cache. A zero client matches any principal. name has the syntax of
@@ -58,7 +58,7 @@ func (p profile) loadCache(ctx context.Context, name string, client principal) (
 	case kind == "DIR" && strings.HasPrefix(rest, ":"):
 		c, err = readCache(rest[1:])
 	case kind == "DIR":
-		c, err = chooseCache(cacheFolder(rest), "", client)
+		c, err = chooseCache(cacheDir(rest), "", client)
 	case kind == "KEYRING":
 		c, err = loadKeyring(rest, client)
 	case kind == "KCM":

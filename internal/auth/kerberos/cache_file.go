@@ -28,15 +28,15 @@ func readCache(file string) (*cache, error) {
 	return c, nil
 }
 
-// cacheFolder is a collection of type DIR.
-type cacheFolder string
+// cacheDir is a collection of type DIR.
+type cacheDir string
 
-func (dir cacheFolder) primary() (string, error) {
+func (dir cacheDir) primary() (string, error) {
 	name, _ := readFile(filepath.Join(string(dir), "primary")) // if the file is missing, use the default name
 	return filepath.Base(cmp.Or(strings.TrimSpace(string(name)), "tkt")), nil
 }
 
-func (dir cacheFolder) names() (names []string) {
+func (dir cacheDir) names() (names []string) {
 	entries, _ := os.ReadDir(string(dir)) // reading the primary cache reports the problem
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), "tkt") {
@@ -46,6 +46,6 @@ func (dir cacheFolder) names() (names []string) {
 	return names
 }
 
-func (dir cacheFolder) read(name string) (*cache, error) {
+func (dir cacheDir) read(name string) (*cache, error) {
 	return readCache(filepath.Join(string(dir), name))
 }

@@ -20,19 +20,19 @@ func parseCache(data []byte) (*cache, bool) {
 	for len(r.rest) > 0 {
 		c.credentials = append(c.credentials, r.credential())
 	}
-	return c, !r.cut
+	return c, !r.truncated
 }
 
 // cacheReader reads the fields of a cache. After the end of the data, all fields are zero.
 type cacheReader struct {
-	rest    []byte
-	version uint16
-	cut     bool
+	rest      []byte
+	version   uint16
+	truncated bool
 }
 
 func (r *cacheReader) readBytes(n uint32) []byte {
 	if uint64(n) > uint64(len(r.rest)) {
-		r.rest, r.cut = nil, true
+		r.rest, r.truncated = nil, true
 		return make([]byte, 4)
 	}
 	field := r.rest[:n]
@@ -49,7 +49,7 @@ func (r *cacheReader) principal() principal {
 	count := r.uint32()
 	realm := string(r.readCountedBytes())
 	var components []string
-	for ; count > 0 && !r.cut; count-- {
+	for ; count > 0 && !r.truncated; count-- {
 		components = append(components, string(r.readCountedBytes()))
 	}
 	return principal{strings.Join(components, "/"), realm}
@@ -74,7 +74,7 @@ func (r *cacheReader) credential() (c credential) {
 }
 
 func (r *cacheReader) skipList() {
-	for count := r.uint32(); count > 0 && !r.cut; count-- {
+	for count := r.uint32(); count > 0 && !r.truncated; count-- {
 		r.uint16()
 		r.readCountedBytes()
 	}
@@ -87,5 +87,5 @@ func parseRecords(client []byte, credentials [][]byte) (*cache, bool) {
 	for _, r.rest = range credentials {
 		c.credentials = append(c.credentials, r.credential())
 	}
-	return c, !r.cut
+	return c, !r.truncated
 }

@@ -32,16 +32,16 @@ const kcmIDBytes = 16
 
 // kcmError is an error code from the KCM daemon. The code for a missing cache differs between
 // implementations.
-type kcmRefusal int32
+type kcmError int32
 
-func (code kcmRefusal) Error() string {
+func (code kcmError) Error() string {
 	return fmt.Sprint("the daemon answers with error ", int32(code))
 }
 
 // kcm is a connection to a KCM daemon, which keeps a collection for each user.
 type kcm struct {
-	conn io.ReadWriter
-	left int64 // bytes that the daemon may still send
+	conn      io.ReadWriter
+	bytesLeft int64 // bytes that the daemon may still send
 }
 
 func loadKCM(ctx context.Context, socket, name string, client principal) (*cache, error) {
@@ -73,7 +73,7 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	}
 	var head struct {
 		Length uint32
-		Status kcmRefusal // transport status; the operation's status is at the start of the reply
+		Status kcmError // transport status; the operation's status is at the start of the reply
 	}
 	if err := binary.Read(k.conn, binary.BigEndian, &head); err != nil {
 		return nil, err
@@ -81,14 +81,14 @@ func (k *kcm) call(op kcmOperation, arguments string) ([]byte, error) {
 	if head.Status != 0 {
 		return nil, head.Status
 	}
-	if k.left -= int64(head.Length); k.left < 0 || head.Length < 4 {
+	if k.bytesLeft -= int64(head.Length); k.bytesLeft < 0 || head.Length < 4 {
 		return nil, errors.New("the socket is not that of a KCM daemon")
 	}
 	reply := make([]byte, head.Length)
 	if _, err := io.ReadFull(k.conn, reply); err != nil {
 		return nil, err
 	}
-	if code := kcmRefusal(binary.BigEndian.Uint32(reply)); code != 0 {
+	if code := kcmError(binary.BigEndian.Uint32(reply)); code != 0 {
 		return nil, code
 	}
 	return reply[4:], nil
@@ -102,15 +102,15 @@ func (k *kcm) list(ids, item kcmOperation, cache string) (items [][]byte, err er
 		data, err := k.call(item, cache+string(id))
 		if err == nil {
 			items = append(items, data)
-		} else if !isKCMRefusal(err) {
+		} else if !isKCMError(err) {
 			return nil, err
 		}
 	}
 	return items, err
 }
 
-func isKCMRefusal(err error) bool {
-	_, refused := errors.AsType[kcmRefusal](err)
+func isKCMError(err error) bool {
+	_, refused := errors.AsType[kcmError](err)
 	return refused
 }
 
@@ -133,7 +133,7 @@ func (k *kcm) names() (names []string) {
 func (k *kcm) read(name string) (*cache, error) {
 	full := "KCM:" + name
 	client, err := k.call(kcmGetPrincipal, name+"\x00")
-	if isKCMRefusal(err) || (err == nil && len(client) == 0) {
+	if isKCMError(err) || (err == nil && len(client) == 0) {
 		return nil, missingCache(full)
 	}
 	if err != nil {

@@ -23,9 +23,9 @@ const (
 // keyring is a collection of type KEYRING. It is a kernel keyring with one nested keyring per cache, each
 // holding one key per ticket.
 type keyring struct {
-	name  string // KEYRING:ANCHOR:COLLECTION
-	usual string // name of the primary cache if there is no primaryKey entry
-	keys  []kernelKey
+	name        string // KEYRING:ANCHOR:COLLECTION
+	defaultName string // name of the primary cache if there is no primaryKey entry
+	keys        []kernelKey
 }
 
 type kernelKey struct {
@@ -43,7 +43,7 @@ func loadKeyring(name string, client principal) (*cache, error) {
 		anchor, rest = "legacy", name
 	}
 	group, one, _ := strings.Cut(rest, ":")
-	all := keyring{name: "KEYRING:" + anchor + ":" + group, usual: cmp.Or(group, "tkt")}
+	all := keyring{name: "KEYRING:" + anchor + ":" + group, defaultName: cmp.Or(group, "tkt")}
 	root, inRoot, err := keyringAnchor(anchor, group)
 	if err != nil {
 		return nil, unreadableCache(all.name, err)
@@ -82,7 +82,7 @@ func keyringAnchor(anchor, group string) (id int, name string, err error) {
 func (k keyring) primary() (string, error) {
 	id, found := findKey(k.keys, primaryKey)
 	if !found {
-		return k.usual, nil
+		return k.defaultName, nil
 	}
 	data, err := readKey(id)
 	if err != nil {
@@ -91,7 +91,7 @@ func (k keyring) primary() (string, error) {
 	r := cacheReader{rest: data}
 	version := r.uint32()
 	name := r.readCountedBytes()
-	if version != 1 || r.cut {
+	if version != 1 || r.truncated {
 		return "", damagedCache(k.name)
 	}
 	return string(name), nil

@@ -63,7 +63,7 @@ func New(s Settings) *Client {
 }
 
 // renewTimeout is how long a login waits for a new ticket if it can fall back to an old one.
-const renewLimit = 500 * time.Millisecond
+const renewTimeout = 500 * time.Millisecond
 
 // Prepare returns a Login for a server. It fetches a ticket only if it has no valid one. If fetching fails,
 // it falls back to the old ticket, since servers tolerate a few minutes of clock skew after expiry.
@@ -74,7 +74,7 @@ func (c *Client) Prepare(ctx context.Context, server Server) (*Login, error) {
 	}
 	if found {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, renewLimit)
+		ctx, cancel = context.WithTimeout(ctx, renewTimeout)
 		defer cancel()
 	}
 	fresh, err := c.fetch(ctx, server)

@@ -233,7 +233,7 @@ func TestServicePrincipals(t *testing.T) {
 	}
 	names, _ := net.LookupAddr("127.0.0.1") // from /etc/hosts
 	if len(names) > 0 {
-		canonical := "zookeeper/" + normalHost(names[0])
+		canonical := "zookeeper/" + normalizeHost(names[0])
 		r.Keytab(canonical)
 		s.Canonicalize = new(true)
 		if got := outcome(t, New(s), address); !strings.Contains(got, " for "+canonical+"@") {
@@ -295,8 +295,8 @@ func TestServerMustProveItself(t *testing.T) {
 
 func TestClockSkewIsNamed(t *testing.T) {
 	_, s := startRealm(t)
-	skew, err := kindRefusal.encode(refusal{
-		Version: protocolVersion, Kind: int(kindRefusal), Code: errorcode.KRB_AP_ERR_SKEW,
+	skew, err := kindKRBError.encode(krbError{
+		Version: protocolVersion, Kind: int(kindKRBError), Code: errorcode.KRB_AP_ERR_SKEW,
 		Time: time.Now().UTC().Add(150 * time.Minute), Realm: "ZOO.TEST", Service: tgs("ZOO.TEST", "").wire(),
 	})
 	if err != nil {

@@ -37,7 +37,7 @@ func (p profile) clockSkew() time.Duration {
 		text += "s"
 	}
 	skew, _ := time.ParseDuration(text) // 0 for other forms
-	return cmp.Or(max(skew, 0), usualSkew)
+	return cmp.Or(max(skew, 0), defaultSkew)
 }
 
 // realmOf returns the realm of a host by [domain_realm], or "".

@@ -56,7 +56,7 @@ func recoverPanic(parse func() error) (err error) {
 }
 
 // explainKRBError converts the KDC's error reply to a ticket request into an Error with a hint.
-func refusalError(r *refusal, client, service principal) *Error {
+func explainKRBError(r *krbError, client, service principal) *Error {
 	switch r.Code {
 	case errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
 		return failure("the KDC does not know %s; name another principal with --kerberos-principal, or use a newer keytab", client)
@@ -76,7 +76,7 @@ func refusalError(r *refusal, client, service principal) *Error {
 	case errorcode.KDC_ERR_ETYPE_NOSUPP:
 		return failure("%s and %s share no allowed encryption type; give both AES keys, since RC4 and DES session keys are not supported", client, service)
 	case errorcode.KDC_ERR_NEVER_VALID:
-		if time.Since(r.Time).Abs() > usualSkew {
+		if time.Since(r.Time).Abs() > defaultSkew {
 			return clockSkewError(r.Time)
 		}
 	}
@@ -85,7 +85,7 @@ func refusalError(r *refusal, client, service principal) *Error {
 
 // concernsTicket reports whether the error is about the ticket-granting ticket presented, rather than the
 // ticket requested.
-func (r *refusal) concernsTicket() bool {
+func (r *krbError) concernsTicket() bool {
 	return r.Code == errorcode.KDC_ERR_TGT_REVOKED || (r.Code >= errorcode.KRB_AP_ERR_BAD_INTEGRITY && r.Code <= errorcode.KRB_AP_ERR_NOKEY) ||
 		r.Code == errorcode.KRB_ERR_GENERIC
 }
@@ -98,8 +98,8 @@ func staleKeytab(client principal) *Error {
 	return failure("the KDC does not accept the key of %s; the keytab is out of date, so export a new one", client).withCause(errKeyRefused)
 }
 
-// usualSkew is the difference between clocks that Kerberos tolerates by default.
-const usualSkew = 5 * time.Minute
+// defaultSkew is the difference between clocks that Kerberos tolerates by default.
+const defaultSkew = 5 * time.Minute
 
 func clockSkewError(kdcTime time.Time) *Error {
 	ahead := time.Since(kdcTime).Round(time.Second)

@@ -54,26 +54,26 @@ func (k kdcs) loginAt(ctx context.Context, routes []route, keys *keys) (credenti
 	}
 	request := newRequest(kindASRequest, service, append(held, others...))
 	request.Body.Client = keys.client.wire()
-	got, err := send(ctx, routes, request, kdcLead)
+	got, err := send(ctx, routes, request, hedgeDelay)
 	if err == nil && got.refusal != nil && got.refusal.Code == errorcode.KDC_ERR_PREAUTH_REQUIRED {
-		key, ok := keys.askedFor(got.refusal, held)
+		key, ok := keys.preauthKey(got.refusal, held)
 		if !ok || recoverPanic(func() error { return addTimestamp(&request, key) }) != nil {
 			return credential{}, got.from, staleKeytab(keys.client)
 		}
-		got, err = send(ctx, startingWith(got.from, routes), request, proofLead)
+		got, err = send(ctx, startingWith(got.from, routes), request, preauthHedgeDelay)
 	}
 	if err != nil {
 		return credential{}, route{}, err
 	}
 	if got.refusal != nil {
-		return credential{}, got.from, refusalError(got.refusal, keys.client, service)
+		return credential{}, got.from, explainKRBError(got.refusal, keys.client, service)
 	}
-	tgt, err := keys.open(got.reply, request.Body, k.clockSkew())
+	tgt, err := keys.decryptReply(got.reply, request.Body, k.clockSkew())
 	return tgt, got.from, err
 }
 
 // decryptReply decrypts an AS-REP and returns the credential in it.
-func (k *keys) open(data []byte, request requestBody, skew time.Duration) (credential, error) {
+func (k *keys) decryptReply(data []byte, request requestBody, skew time.Duration) (credential, error) {
 	var reply kdcReply
 	if kindASReply.decode(data, &reply) != nil {
 		return credential{}, mismatchedReplyError(request.Realm)
@@ -82,7 +82,7 @@ func (k *keys) open(data []byte, request requestBody, skew time.Duration) (crede
 		if e.Key.KeyType != reply.Grant.EType {
 			continue
 		}
-		g, err := reply.open(e.Key, keyusage.AS_REP_ENCPART)
+		g, err := reply.decryptGrant(e.Key, keyusage.AS_REP_ENCPART)
 		if err != nil {
 			continue
 		}
@@ -95,7 +95,7 @@ func (k *keys) open(data []byte, request requestBody, skew time.Duration) (crede
 }
 
 // preauthKey returns the key that the KDC requests for pre-authentication.
-func (k *keys) askedFor(r *refusal, allowed []int32) (key keytab.Entry, ok bool) {
+func (k *keys) preauthKey(r *krbError, allowed []int32) (key keytab.Entry, ok bool) {
 	var hints types.PADataSequence
 	var wanted types.ETypeInfo2
 	_ = recoverPanic(func() error { return hints.Unmarshal(r.Hints) }) // without hints, any key is tried
@@ -174,12 +174,12 @@ func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) 
 	if err != nil {
 		return credential{}, err
 	}
-	got, err := send(ctx, routes, request, kdcLead)
+	got, err := send(ctx, routes, request, hedgeDelay)
 	if err != nil {
 		return credential{}, err
 	}
 	if got.refusal != nil {
-		refused := refusalError(got.refusal, tgt.Client, service)
+		refused := explainKRBError(got.refusal, tgt.Client, service)
 		if got.refusal.concernsTicket() {
 			refused = refused.withCause(errTGTRefused)
 		}
@@ -189,7 +189,7 @@ func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) 
 	if kindTGSReply.decode(got.reply, &reply) != nil {
 		return credential{}, mismatchedReplyError(service.Realm)
 	}
-	g, err := reply.open(tgt.Key, keyusage.TGS_REP_ENCPART_SESSION_KEY)
+	g, err := reply.decryptGrant(tgt.Key, keyusage.TGS_REP_ENCPART_SESSION_KEY)
 	if err != nil {
 		return credential{}, mismatchedReplyError(service.Realm)
 	}
@@ -220,17 +220,17 @@ func addTicket(request *kdcRequest, tgt credential) error {
 	return err
 }
 
-func send(ctx context.Context, routes []route, request kdcRequest, lead time.Duration) (answer, error) {
+func send(ctx context.Context, routes []route, request kdcRequest, delay time.Duration) (answer, error) {
 	data, err := kind(request.Kind).encode(request)
 	if err != nil {
 		return answer{}, failure("cannot encode a request to the realm %s; check the names of the principals", request.Body.Realm)
 	}
-	return ask(ctx, request.Body.Realm, routes, data, lead)
+	return ask(ctx, request.Body.Realm, routes, data, delay)
 }
 
 // decryptGrant decrypts the encrypted part of a reply. It accepts both the AS and the TGS tag, because some
 // KDCs use the same tag for both exchanges.
-func (r *kdcReply) open(key types.EncryptionKey, usage uint32) (g grant, err error) {
+func (r *kdcReply) decryptGrant(key types.EncryptionKey, usage uint32) (g grant, err error) {
 	plain, err := decrypt(r.Grant, key, usage)
 	if err == nil && kindTGSGrant.decode(plain, &g) != nil {
 		err = kindASGrant.decode(plain, &g)

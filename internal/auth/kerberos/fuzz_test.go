@@ -69,10 +69,10 @@ func FuzzReplies(f *testing.F) {
 		_, offer := h.chooseLayer(data)
 		var reply kdcReply
 		kindTGSReply.decode(data, &reply)
-		if _, granted := reply.open(key, 8); proof == nil || offer == nil || granted == nil {
+		if _, granted := reply.decryptGrant(key, 8); proof == nil || offer == nil || granted == nil {
 			t.Error("accepted")
 		}
-		kindRefusal.decode(data, new(refusal))
+		kindKRBError.decode(data, new(krbError))
 	})
 }
 

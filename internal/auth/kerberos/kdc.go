@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	// kdcLead is the time for one KDC to answer before the next one is asked in parallel.
-	kdcLead = 300 * time.Millisecond
+	// hedgeDelay is the time for one KDC to answer before the next one is asked in parallel.
+	hedgeDelay = 300 * time.Millisecond
 	// preauthHedgeDelay replaces hedgeDelay for pre-authenticated requests. It is longer because every KDC
 	// that sees a wrong key counts a failed login.
-	proofLead = 2 * time.Second
+	preauthHedgeDelay = 2 * time.Second
 	// udpRetryDelay is the time before the first retransmission of a UDP request.
-	udpRepeat = time.Second
+	udpRetryDelay = time.Second
 	// maxAnswer is the maximum length of a KDC's answer, in bytes.
 	maxAnswer = 1 << 20
 )
@@ -29,12 +29,12 @@ const (
 // answer is a KDC's reply or refusal.
 type answer struct {
 	reply   []byte
-	refusal *refusal
+	refusal *krbError
 	from    route
 }
 
 // ask sends a request to the KDCs of a realm, and returns the first answer.
-func ask(ctx context.Context, realm string, routes []route, request []byte, lead time.Duration) (answer, error) {
+func ask(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (answer, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -55,7 +55,7 @@ func ask(ctx context.Context, realm string, routes []route, request []byte, lead
 				got.from = r
 				outcomes <- outcome{got, err}
 			})
-			leadOver = time.After(lead)
+			leadOver = time.After(delay)
 		}
 		select {
 		case o := <-outcomes:
@@ -85,8 +85,8 @@ func (r route) ask(ctx context.Context, request []byte) (answer, error) {
 	case err != nil:
 		return answer{}, err
 	}
-	var refused refusal
-	if kindRefusal.decode(reply, &refused) != nil {
+	var refused krbError
+	if kindKRBError.decode(reply, &refused) != nil {
 		return answer{reply: reply}, nil
 	}
 	if refused.Code == errorcode.KRB_ERR_RESPONSE_TOO_BIG || refused.Code == errorcode.KDC_ERR_SVC_UNAVAILABLE {
@@ -127,7 +127,7 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 // a repeated request.
 func exchangeDatagrams(conn net.Conn, request []byte) ([]byte, error) {
 	reply := make([]byte, 64<<10)
-	for wait := udpRepeat; ; wait *= 2 {
+	for wait := udpRetryDelay; ; wait *= 2 {
 		if _, err := conn.Write(request); err != nil {
 			return nil, err
 		}

@@ -32,7 +32,7 @@ func keytabFile(name string) string {
 
 // loadKeys reads a client's keys from a keytab. If the client's name or realm is empty, the first matching
 // entry supplies it. For a name without a realm, defaultRealm is preferred.
-func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
+func loadKeys(file string, client principal, defaultRealm string) (*keys, error) {
 	data, err := readFile(file)
 	if err != nil {
 		return nil, failure("cannot read the keytab %s: %v", file, err).withCause(err)
@@ -43,7 +43,7 @@ func loadKeys(file string, client principal, usualRealm string) (*keys, error) {
 	}
 	at := -1
 	if client.Name != "" && client.Realm == "" {
-		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return owner(e) == principal{client.Name, usualRealm} })
+		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return owner(e) == principal{client.Name, defaultRealm} })
 	}
 	if at < 0 {
 		at = slices.IndexFunc(entries, func(e keytab.Entry) bool { return client.matches(owner(e)) })

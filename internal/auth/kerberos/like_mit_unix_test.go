@@ -179,8 +179,8 @@ func TestShortNameIsTriedInItsDomain(t *testing.T) {
 func TestHostInTheClientsPrincipalIsThisMachine(t *testing.T) {
 	r, s := startRealm(t)
 	host, _ := os.Hostname()
-	own := "app/" + normalHost(host) + ".zoo.test"
-	for _, name := range []string{"app/" + normalHost(host) + "x.zoo.test", own} {
+	own := "app/" + normalizeHost(host) + ".zoo.test"
+	for _, name := range []string{"app/" + normalizeHost(host) + "x.zoo.test", own} {
 		r.Keytab(name)
 		r.Admin("ktadd", "-norandkey", "-k", s.Keytab, name)
 	}

@@ -31,7 +31,7 @@ const (
 	kindASGrant       kind = 25
 	kindTGSGrant      kind = 26
 	kindAPProof       kind = 27
-	kindRefusal       kind = 30
+	kindKRBError      kind = 30
 )
 
 type kdcRequest struct {
@@ -97,8 +97,8 @@ type apProof struct {
 	Subkey       types.EncryptionKey `asn1:"explicit,optional,tag:2"`
 }
 
-// refusal is KRB-ERROR.
-type refusal struct {
+// krbError is KRB-ERROR.
+type krbError struct {
 	Version      int                 `asn1:"explicit,tag:0"`
 	Kind         int                 `asn1:"explicit,tag:1"`
 	ClientTime   time.Time           `asn1:"generalized,explicit,optional,tag:2"`

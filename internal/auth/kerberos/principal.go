@@ -33,7 +33,7 @@ func (p principal) String() string { return strings.TrimSuffix(p.Name+"@"+p.Real
 
 // matches reports whether other matches p. An empty name or realm in p matches anything.
 func (p principal) matches(other principal) bool {
-	return (p.Name == "" || p.Name == other.Name || p.namesThisHostAs(other.Name)) && (p.Realm == "" || p.Realm == other.Realm)
+	return (p.Name == "" || p.Name == other.Name || p.matchesLocalHost(other.Name)) && (p.Realm == "" || p.Realm == other.Realm)
 }
 
 func (p principal) wire() types.PrincipalName {
@@ -54,11 +54,11 @@ func (p principal) wireAsService() types.PrincipalName {
 
 // matchesLocalHost reports whether p is NAME/_HOST and name is NAME/ followed by the local host name, with or
 // without a domain.
-func (p principal) namesThisHostAs(name string) bool {
+func (p principal) matchesLocalHost(name string) bool {
 	service, isPattern := strings.CutSuffix(p.Name, "/_HOST")
 	if !isPattern {
 		return false
 	}
 	host, _ := os.Hostname() // "" matches no host
-	return strings.HasPrefix(name+".", service+"/"+normalHost(host)+".")
+	return strings.HasPrefix(name+".", service+"/"+normalizeHost(host)+".")
 }

@@ -55,7 +55,7 @@ func loadProfile(list string) (profile, error) {
 		found = true
 		read := r.file
 		if err == nil && info.IsDir() {
-			read = r.folder
+			read = r.dir
 		}
 		if err := read(file); err != nil {
 			return nil, failure("%v; correct it, or name another krb5.conf with --kerberos-config", err)
@@ -77,7 +77,7 @@ type profileReader struct {
 	files, bytes int
 }
 
-func (r *profileReader) folder(name string) error {
+func (r *profileReader) dir(name string) error {
 	entries, err := os.ReadDir(name)
 	if err != nil {
 		return err
@@ -119,14 +119,14 @@ func (r *profileReader) file(name string) error {
 
 func (r *profileReader) include(directive, name string) error {
 	if directive == "includedir" {
-		return r.folder(name)
+		return r.dir(name)
 	}
 	return r.file(name)
 }
 
 // parse adds the settings in text. Errors never quote the text, in case the file is really a keytab.
 func (p profile) parse(name, text string, include func(directive, name string) error) error {
-	var at position
+	var at parserState
 	number := 0
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
 		number++
@@ -148,12 +148,12 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 }
 
 // parserState tracks the current section and open blocks in a krb5.conf.
-type position struct {
+type parserState struct {
 	open  []string // the keys of the section and of each open block
 	empty string   // the key of the previous line if that had no value: its { may follow
 }
 
-func (at *position) read(p profile, line string) error {
+func (at *parserState) read(p profile, line string) error {
 	if line == "" || line[0] == '#' || line[0] == ';' {
 		return nil
 	}
@@ -184,7 +184,7 @@ func (at *position) read(p profile, line string) error {
 }
 
 // relation reads NAME = VALUE or NAME = {.
-func (at *position) relation(p profile, line string) error {
+func (at *parserState) relation(p profile, line string) error {
 	name, value, ok := strings.Cut(line, "=")
 	name = strings.TrimRight(name, " \t*")
 	if !ok || name == "" {

@@ -11,7 +11,7 @@ const (
 	firstRenewal = 100 * time.Millisecond
 	minRenewal   = time.Second
 	maxRenewal   = time.Minute // longest interval between checks; also the retry delay after a failure
-	fetchLimit   = 10 * time.Second
+	fetchTimeout = 10 * time.Second
 )
 
 // Renew keeps a valid ticket for every host until ctx is done, so that a session can fail over to any server
@@ -47,7 +47,7 @@ func (c *Client) renew(ctx context.Context, server Server) (time.Duration, error
 	if found && time.Now().Before(old.RenewAt) {
 		return time.Until(old.RenewAt), nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, fetchLimit)
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	fresh, err := c.fetch(ctx, server)
 	switch {

@@ -34,8 +34,8 @@ func (s Settings) principals(ctx context.Context, p profile, server Server, clie
 			return
 		}
 		var tried []string
-		for _, canonical := range s.spellings(p) {
-			hosts := p.withDomain(normalHost(server.Host))
+		for _, canonical := range s.canonicalizeOrder(p) {
+			hosts := p.withDomain(normalizeHost(server.Host))
 			if canonical {
 				hosts = []string{cmp.Or(canonicalHost(ctx, server, s.Canonicalize != nil || !p.isOff("rdns")), hosts[0])}
 			}
@@ -60,7 +60,7 @@ func (p profile) withDomain(host string) []string {
 		resolver, _ := readFile("/etc/resolv.conf") // without it there is no search domain
 		domain = cmp.Or(firstWord(os.Getenv("LOCALDOMAIN")), searchDomain(string(resolver)))
 	}
-	if domain = normalHost(domain); domain == "" {
+	if domain = normalizeHost(domain); domain == "" {
 		return []string{host}
 	}
 	return []string{host, host + "." + domain}
@@ -78,7 +78,7 @@ func searchDomain(text string) (domain string) {
 
 // canonicalizeOrder returns the forms of a host name to try, in order: true for the canonical name and false
 // for the name as given.
-func (s Settings) spellings(p profile) []bool {
+func (s Settings) canonicalizeOrder(p profile) []bool {
 	canonical, set := p.flag("dns_canonicalize_hostname")
 	switch {
 	case s.Canonicalize != nil:
@@ -96,14 +96,14 @@ func (s Settings) spellings(p profile) []bool {
 func canonicalHost(ctx context.Context, server Server, reverse bool) string {
 	if reverse {
 		if names, _ := net.DefaultResolver.LookupAddr(ctx, server.IP); len(names) > 0 {
-			return normalHost(names[0])
+			return normalizeHost(names[0])
 		}
 	}
 	if net.ParseIP(server.Host) != nil {
 		return ""
 	}
 	name, _ := net.DefaultResolver.LookupCNAME(ctx, server.Host) // "" after a failure
-	return normalHost(name)
+	return normalizeHost(name)
 }
 
-func normalHost(name string) string { return strings.ToLower(strings.TrimSuffix(name, ".")) }
+func normalizeHost(name string) string { return strings.ToLower(strings.TrimSuffix(name, ".")) }

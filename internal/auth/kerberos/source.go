@@ -52,8 +52,8 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 
 // defaultClientKeytab returns the keytab that MIT's client uses without KRB5_CLIENT_KTNAME, if that exists.
 func (p profile) defaultClientKeytab() string {
-	for _, usual := range []string{"/etc/krb5/user/%{euid}/client.keytab", "/var/kerberos/krb5/user/%{euid}/client.keytab"} {
-		file := keytabFile(p.path("default_client_keytab_name", usual))
+	for _, fallback := range []string{"/etc/krb5/user/%{euid}/client.keytab", "/var/kerberos/krb5/user/%{euid}/client.keytab"} {
+		file := keytabFile(p.path("default_client_keytab_name", fallback))
 		if _, err := os.Stat(file); err == nil {
 			return file
 		}
@@ -102,7 +102,7 @@ func (c *Client) fromKeytab(ctx context.Context, k kdcs, file string, self princ
 }
 
 func (c *Client) logIn(ctx context.Context, k kdcs, file string, keys *keys) (source, error) {
-	a := accountOf(accountName{c.settings.Config, file, keys.client, keys.version})
+	a := accountOf(accountKey{c.settings.Config, file, keys.client, keys.version})
 	tgt, err := a.tgt(ctx, k, keys)
 	return source{kdcs: k, client: keys.client, tgt: tgt, account: a}, err
 }

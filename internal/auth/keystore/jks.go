@@ -26,7 +26,7 @@ var (
 	ErrPassword = errors.New("the password is wrong, or the file was changed or cut off")
 	errNotJKS   = errors.New("it is not a JKS file")
 
-	errOtherProtector = errors.New("the encryption of its key is not supported")
+	errUnsupportedKeyEncryption = errors.New("the encryption of its key is not supported")
 )
 
 // jksProtector identifies the algorithm with which keytool encrypts keys in a JKS file.
@@ -112,7 +112,7 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 // decryptKey decrypts a key from keytool. The key is XORed with a stream of SHA-1 hashes. Each hash is over the
 // password and the previous one; the first is over the password and a salt. A last hash over password and key
 // shows whether the password is right.
-func (s *Store) decryptKey(hidden []byte) ([]byte, error) {
+func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 	var info struct {
 		Algorithm struct {
 			ID     asn1.ObjectIdentifier
@@ -120,11 +120,11 @@ func (s *Store) decryptKey(hidden []byte) ([]byte, error) {
 		}
 		Data []byte
 	}
-	if rest, err := asn1.Unmarshal(hidden, &info); err != nil || len(rest) > 0 {
+	if rest, err := asn1.Unmarshal(encrypted, &info); err != nil || len(rest) > 0 {
 		return nil, errors.New("the format of its key is unknown")
 	}
 	if !info.Algorithm.ID.Equal(jksProtector) {
-		return nil, errOtherProtector
+		return nil, errUnsupportedKeyEncryption
 	}
 	if len(info.Data) < 2*sha1.Size {
 		return nil, errShort

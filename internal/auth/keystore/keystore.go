@@ -69,14 +69,14 @@ func (s *Store) passwordText() string {
 
 func (s *Store) errorf(format string, args ...any) error {
 	err := fmt.Errorf("%s: "+format, append([]any{s.Name}, args...)...)
-	if errors.Is(err, errOldEncryption) || errors.Is(err, errOtherProtector) {
+	if errors.Is(err, errOldEncryption) || errors.Is(err, errUnsupportedKeyEncryption) {
 		return fmt.Errorf("%w: %s", err, ConvertHint(s.Name))
 	}
 	return err
 }
 
 // Key returns the key in a store with its certificate chain.
-func Key(s Store) (tls.Certificate, error) { return lastKey.of(s, readKey) }
+func Key(s Store) (tls.Certificate, error) { return lastKey.get(s, readKey) }
 
 func readKey(s Store) (tls.Certificate, error) {
 	kind, err := s.kind()
@@ -137,7 +137,7 @@ func Trusted(s Store) (*x509.CertPool, error) {
 // certificates are trusted. In other formats, only those marked by keytool are. PKCS12 files from openssl
 // have no marks, so all certificates except the key's own are trusted.
 func Certificates(s Store) ([]*x509.Certificate, error) {
-	return lastCertificates.of(s, readCertificates)
+	return lastCertificates.get(s, readCertificates)
 }
 
 func readCertificates(s Store) ([]*x509.Certificate, error) {
@@ -166,7 +166,7 @@ func readCertificates(s Store) ([]*x509.Certificate, error) {
 
 // IsTruncated reports whether the store is a PEM file that ends inside a block. Other formats need no such
 // check, because they fail to parse when truncated.
-func (s *Store) IsCutOff() bool {
+func (s *Store) IsTruncated() bool {
 	kind, _ := s.kind() // "" if the data is not a key store
 	at := bytes.LastIndex(s.Data, []byte("-----BEGIN "))
 	if kind != "PEM" || at < 0 {

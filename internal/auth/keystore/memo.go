@@ -22,7 +22,7 @@ type memoEntry[T any] struct {
 	result T
 }
 
-func (m *memo[T]) of(s Store, read func(Store) (T, error)) (T, error) {
+func (m *memo[T]) get(s Store, read func(Store) (T, error)) (T, error) {
 	if e := m.last.Load(); e != nil && e.store.Type == s.Type && e.store.Password == s.Password && bytes.Equal(e.store.Data, s.Data) {
 		return e.result, nil
 	}

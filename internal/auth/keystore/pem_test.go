@@ -62,10 +62,10 @@ func TestNegativeSerialNumberDoesNotSpoilATrustStore(t *testing.T) {
 	if certs, err := keystore.Certificates(s); err != nil || len(certs) != 2 || certs[1].SerialNumber.Sign() >= 0 {
 		t.Error(len(certs), err)
 	}
-	if s.IsCutOff() {
+	if s.IsTruncated() {
 		t.Error("a whole file is cut off")
 	}
-	if s.Data = s.Data[:len(s.Data)-40]; !s.IsCutOff() {
+	if s.Data = s.Data[:len(s.Data)-40]; !s.IsTruncated() {
 		t.Error("a cut file is whole")
 	}
 }

@@ -28,7 +28,7 @@ const (
 var errOldEncryption = errors.New("it holds a key, and its encryption is too old for a trust store with a key")
 
 // typedContent is the ASN.1 shape shared by ContentInfo, SafeBag and CertBag.
-type typed struct {
+type typedContent struct {
 	Type       asn1.ObjectIdentifier
 	Content    asn1.RawValue  `asn1:"tag:0,explicit"`
 	Attributes []bagAttribute `asn1:"set,optional"`
@@ -49,7 +49,7 @@ func (d *decoder) decode(der []byte, into any) {
 }
 
 // octets returns the content of a value that is an octet string.
-func (d *decoder) octets(t typed) (content []byte) {
+func (d *decoder) octets(t typedContent) (content []byte) {
 	d.decode(t.Content.Bytes, &content)
 	return content
 }
@@ -60,14 +60,14 @@ func (s *Store) trustedBesideKey(own []byte) ([][]byte, error) {
 	var d decoder
 	var file struct {
 		Version int
-		Safe    typed
+		Safe    typedContent
 	}
 	d.decode(s.Data, &file)
-	var parts []typed
+	var parts []typedContent
 	d.decode(d.octets(file.Safe), &parts)
 	var marked, all [][]byte
 	for _, part := range parts {
-		var bags []typed
+		var bags []typedContent
 		if part.Type.String() == oidData {
 			d.decode(d.octets(part), &bags)
 		} else {
@@ -77,7 +77,7 @@ func (s *Store) trustedBesideKey(own []byte) ([][]byte, error) {
 			if bag.Type.String() != oidCertBag {
 				continue
 			}
-			var cert typed
+			var cert typedContent
 			d.decode(bag.Content.Bytes, &cert)
 			der := d.octets(cert)
 			if !bytes.Equal(der, own) {
@@ -101,7 +101,7 @@ func (s *Store) trustedBesideKey(own []byte) ([][]byte, error) {
 
 // decrypt returns the plaintext of an encrypted part, including padding. It supports the defaults of keytool
 // and openssl: PBKDF2 with SHA-256, and AES.
-func (d *decoder) decrypt(part typed, password string) []byte {
+func (d *decoder) decrypt(part typedContent, password string) []byte {
 	var encrypted struct {
 		Version int
 		Info    struct {

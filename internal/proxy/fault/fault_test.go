@@ -127,7 +127,7 @@ func fired(t *testing.T, n int, seed uint64, texts ...string) (numbers []int) {
 		}
 	}
 	report := in.Report()
-	if last := report.Tallies[len(rules)-1]; last.Fired != int64(len(numbers)) || int64(len(report.Recent)) != min(report.Total, keptFaults) {
+	if last := report.Tallies[len(rules)-1]; last.Fired != int64(len(numbers)) || int64(len(report.Recent)) != min(report.Total, maxRecentFaults) {
 		t.Errorf("%q: the report is %+v", texts, report)
 	}
 	return numbers

@@ -10,7 +10,7 @@ import (
 )
 
 // maxRecentFaults is the number of recent faults that a report lists.
-const keptFaults = 60
+const maxRecentFaults = 60
 
 // Injector applies rules to the requests of all connections.
 type Injector struct {
@@ -164,7 +164,7 @@ func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 func (in *Injector) fire(m match) {
 	m.active.tally.Fired++
 	in.total++
-	in.recent = append(in.recent[max(0, len(in.recent)+1-keptFaults):], m.fault)
+	in.recent = append(in.recent[max(0, len(in.recent)+1-maxRecentFaults):], m.fault)
 }
 
 // Report returns the current counters and the most recent faults.

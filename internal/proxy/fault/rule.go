@@ -49,7 +49,7 @@ func (r *Rule) Match(request *traffic.Request) *traffic.Step {
 			return &request.Parts[i]
 		}
 	}
-	if r.hasOp(request.Op) && r.hasPath(request.Path) {
+	if r.matchesOp(request.Op) && r.matchesPath(request.Path) {
 		return &request.Step
 	}
 	return nil
@@ -58,26 +58,26 @@ func (r *Rule) Match(request *traffic.Request) *traffic.Step {
 // MatchesPart reports whether r matches operation i of a multi or multiRead.
 func (r *Rule) MatchesPart(request *traffic.Request, i int) bool {
 	part := &request.Parts[i]
-	return (r.hasOp(part.Op) || r.hasOp(request.Op)) && r.hasPath(part.Path)
+	return (r.matchesOp(part.Op) || r.matchesOp(request.Op)) && r.matchesPath(part.Path)
 }
 
 // Similarity returns a non-negative score for how close s comes to matching r. It is used to list near misses
 // for a rule that may contain a typo.
-func (r *Rule) Nearness(s *traffic.Step) (n int) {
+func (r *Rule) Similarity(s *traffic.Step) (n int) {
 	for n < min(len(r.path), len(s.Path)) && r.path[n] == s.Path[n] {
 		n++
 	}
-	if r.hasOp(s.Op) {
+	if r.matchesOp(s.Op) {
 		n += 1 + len(r.path)/2
 	}
 	return n
 }
 
-func (r *Rule) hasOp(op wire.Op) bool {
+func (r *Rule) matchesOp(op wire.Op) bool {
 	if r.ops == nil {
 		return op != wire.OpPing && op != wire.OpCreateSession
 	}
 	return slices.Contains(r.ops, op)
 }
 
-func (r *Rule) hasPath(path string) bool { return r.pattern == nil || r.pattern.Match(path) }
+func (r *Rule) matchesPath(path string) bool { return r.pattern == nil || r.pattern.Match(path) }

@@ -40,13 +40,13 @@ func (dec Decoder) Request(header wire.RequestHeader, body []byte) (*Request, er
 		}
 		r.Parts = make([]Step, 0, n)
 		for op := new(wire.MultiOp); op.Next(&d); {
-			r.Parts = append(r.Parts, dec.part(op))
+			r.Parts = append(r.Parts, dec.decodePart(op))
 		}
 		if r.Opaque = errors.Is(d.Err(), wire.ErrMultiOp); r.Opaque {
 			return r, nil
 		}
 	default:
-		r.Opaque = !dec.arguments(&r.Step, &d)
+		r.Opaque = !dec.decodeArguments(&r.Step, &d)
 	}
 	if d.Err() != nil {
 		return nil, fmt.Errorf("%s: %w", OpName(r.Op), d.Err())
@@ -78,23 +78,23 @@ func countWatches(d *wire.Decoder, lists int) (total int) {
 }
 
 // decodeArguments decodes the request arguments into s. It reports whether the operation is known.
-func (dec Decoder) arguments(s *Step, d *wire.Decoder) bool {
+func (dec Decoder) decodeArguments(s *Step, d *wire.Decoder) bool {
 	switch s.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
 		var create wire.CreateRequest
 		create.Decode(d)
 		dec.setCreate(s, &create)
 	case wire.OpDelete, wire.OpCheck:
-		s.Path, s.Version = d.String(), expected(d.Int32())
+		s.Path, s.Version = d.String(), expectedVersion(d.Int32())
 	case wire.OpSetData:
 		var set wire.SetDataRequest
 		set.Decode(d)
-		s.Path, s.Version = set.Path, expected(set.Version)
+		s.Path, s.Version = set.Path, expectedVersion(set.Version)
 		dec.setValue(s, set.Data)
 	case wire.OpSetACL:
 		var set wire.SetACLRequest
 		set.Decode(d)
-		s.Path, s.Version = set.Path, expected(set.Version)
+		s.Path, s.Version = set.Path, expectedVersion(set.Version)
 	case wire.OpExists, wire.OpGetData, wire.OpGetChildren, wire.OpGetChildren2:
 		s.Path, s.Watch = d.String(), d.Bool()
 	case wire.OpGetACL, wire.OpSync, wire.OpGetEphemerals, wire.OpGetAllChildrenNumber, wire.OpCheckWatches, wire.OpRemoveWatches:
@@ -120,16 +120,16 @@ func (dec Decoder) arguments(s *Step, d *wire.Decoder) bool {
 	return true
 }
 
-func (dec Decoder) part(op *wire.MultiOp) Step {
+func (dec Decoder) decodePart(op *wire.MultiOp) Step {
 	s := Step{Op: op.Op, Path: op.Path}
 	switch op.Op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer, wire.OpCreateTTL:
 		dec.setCreate(&s, &op.Create)
 	case wire.OpSetData:
 		dec.setValue(&s, op.Data)
-		s.Version = expected(op.Version)
+		s.Version = expectedVersion(op.Version)
 	case wire.OpDelete, wire.OpCheck:
-		s.Version = expected(op.Version)
+		s.Version = expectedVersion(op.Version)
 	}
 	return s
 }
@@ -146,7 +146,7 @@ func (dec Decoder) setValue(s *Step, value []byte) {
 	}
 }
 
-func expected(version int32) *int32 {
+func expectedVersion(version int32) *int32 {
 	if version == -1 {
 		return nil
 	}
@@ -178,13 +178,13 @@ func (dec Decoder) Reply(r *Request, header wire.ReplyHeader, body []byte) {
 			r.Count = new(max(int(n), 0))
 		}
 	case wire.OpMulti, wire.OpMultiRead:
-		dec.results(r, &d)
+		dec.decodeResults(r, &d)
 	}
 }
 
 // decodeResults decodes the reply to a multi or multiRead. For a multi, r.Code is set to the error of the
 // operation that failed.
-func (dec Decoder) results(r *Request, d *wire.Decoder) {
+func (dec Decoder) decodeResults(r *Request, d *wire.Decoder) {
 	for i := range r.Parts {
 		var result wire.MultiResult
 		rest := d.Rest()

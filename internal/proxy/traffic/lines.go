@@ -95,7 +95,7 @@ func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 		add("if version " + strconv.Itoa(int(*s.Version)))
 	}
 	if s.Count != nil {
-		add(countedThings(s.Op) + " " + strconv.Itoa(*s.Count))
+		add(countLabel(s.Op) + " " + strconv.Itoa(*s.Count))
 	}
 	if s.ValueSize != nil {
 		add(size(*s.ValueSize))
@@ -111,7 +111,7 @@ func stepLine(r *Request, s *Step, op string, size func(int) string) Line {
 	return l
 }
 
-func countedThings(op wire.Op) string {
+func countLabel(op wire.Op) string {
 	switch op {
 	case wire.OpGetChildren, wire.OpGetChildren2:
 		return "children"

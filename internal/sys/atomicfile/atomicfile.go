@@ -94,7 +94,7 @@ func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.File
 		err = root.Chmod(temp, mode)
 	}
 	if err == nil {
-		err = WhenClosed(func() error { return root.Rename(temp, name) })
+		err = RetryIfInUse(func() error { return root.Rename(temp, name) })
 	}
 	if err != nil {
 		_ = root.Remove(temp) // the first error is the useful one

@@ -10,7 +10,7 @@ import (
 )
 
 func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
-	data, err := abandonable(ctx, f, func() ([]byte, error) {
+	data, err := readCancellable(ctx, f, func() ([]byte, error) {
 		own := make([]byte, len(b))
 		n, err := f.Read(own)
 		return own[:n], err
@@ -21,18 +21,18 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 // Password calls prompt and then reads a line from a terminal without echo.
 func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
-	usual, err := term.GetState(fd)
+	original, err := term.GetState(fd)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = term.Restore(fd, usual) }() // fails if the terminal is closed
+	defer func() { _ = term.Restore(fd, original) }() // fails if the terminal is closed
 	prompt()
-	data, err := abandonable(ctx, terminal, func() ([]byte, error) { return term.ReadPassword(fd) })
+	data, err := readCancellable(ctx, terminal, func() ([]byte, error) { return term.ReadPassword(fd) })
 	return string(data), err
 }
 
 // readCancellable runs read, which reads from f, and stops waiting for it if ctx is cancelled.
-func abandonable(ctx context.Context, f *os.File, read func() ([]byte, error)) ([]byte, error) {
+func readCancellable(ctx context.Context, f *os.File, read func() ([]byte, error)) ([]byte, error) {
 	var data []byte
 	var err error
 	done := make(chan struct{})

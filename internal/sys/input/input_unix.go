@@ -54,17 +54,17 @@ func awaitInput(ctx context.Context, fd int) error {
 // Password reads a line from a terminal without echo. It calls prompt once echo is off.
 func Password(ctx context.Context, terminal *os.File, prompt func()) (string, error) {
 	fd := int(terminal.Fd())
-	usual, err := unix.IoctlGetTermios(fd, GetTermios)
+	original, err := unix.IoctlGetTermios(fd, GetTermios)
 	if err != nil {
 		return "", err
 	}
-	hidden := *usual
+	hidden := *original
 	hidden.Lflag = (hidden.Lflag &^ unix.ECHO) | unix.ICANON | unix.ISIG
 	hidden.Iflag |= unix.ICRNL
 	if err := unix.IoctlSetTermios(fd, SetTermios, &hidden); err != nil {
 		return "", err
 	}
-	defer func() { _ = unix.IoctlSetTermios(fd, SetTermios, usual) }() // fails if the terminal is closed
+	defer func() { _ = unix.IoctlSetTermios(fd, SetTermios, original) }() // fails if the terminal is closed
 	prompt()
 	return Line(ctx, terminal)
 }

@@ -14,7 +14,7 @@ import (
 // Keyboard reads a terminal key by key.
 type Keyboard struct {
 	fd           int
-	usual        unix.Termios
+	original     unix.Termios
 	wakeR, wakeW *os.File // self-pipe that interrupts Read
 	wakeFD       int      // wakeR's descriptor
 }
@@ -22,7 +22,7 @@ type Keyboard struct {
 // OpenKeyboard fails unless f is a terminal. It changes no setting yet.
 func OpenKeyboard(f *os.File) (*Keyboard, error) {
 	fd := int(f.Fd())
-	usual, err := unix.IoctlGetTermios(fd, GetTermios)
+	original, err := unix.IoctlGetTermios(fd, GetTermios)
 	if err != nil {
 		return nil, err
 	}
@@ -30,14 +30,14 @@ func OpenKeyboard(f *os.File) (*Keyboard, error) {
 	if err != nil {
 		return nil, err
 	}
-	k := &Keyboard{fd: fd, usual: *usual, wakeR: r, wakeW: w, wakeFD: int(r.Fd())}
+	k := &Keyboard{fd: fd, original: *original, wakeR: r, wakeW: w, wakeFD: int(r.Fd())}
 	_ = unix.SetNonblock(k.wakeFD, true) // Fd has made it blocking
 	return k, nil
 }
 
 // Raw switches to raw mode: every key, including Ctrl-C, is delivered at once and without echo.
 func (k *Keyboard) Raw() {
-	raw := k.usual
+	raw := k.original
 	raw.Iflag &^= unix.BRKINT | unix.ICRNL | unix.IXON | unix.INLCR | unix.IGNCR | unix.ISTRIP
 	raw.Lflag &^= unix.ECHO | unix.ICANON | unix.IEXTEN | unix.ISIG
 	raw.Cc[unix.VMIN], raw.Cc[unix.VTIME] = minimumRead, 0
@@ -46,8 +46,8 @@ func (k *Keyboard) Raw() {
 
 // Restore restores the original settings. Text that was typed ahead stays.
 func (k *Keyboard) Restore() {
-	usual := k.usual
-	_ = unix.IoctlSetTermios(k.fd, SetTermios, &usual) // fails if the terminal is closed
+	original := k.original
+	_ = unix.IoctlSetTermios(k.fd, SetTermios, &original) // fails if the terminal is closed
 }
 
 // Size returns the size of the window, or zeros.
@@ -61,10 +61,10 @@ func (k *Keyboard) Size() (columns, rows int) {
 
 // Read waits up to timeout for input, or indefinitely if timeout is negative. woken reports that Wake or a
 // signal interrupted the wait. The error is io.EOF if the terminal is gone.
-func (k *Keyboard) Read(b []byte, pause time.Duration) (n int, woken bool, err error) {
+func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err error) {
 	milliseconds := -1
-	if pause >= 0 {
-		milliseconds = int(pause.Milliseconds())
+	if timeout >= 0 {
+		milliseconds = int(timeout.Milliseconds())
 	}
 	fds := []unix.PollFd{{Fd: int32(k.fd), Events: unix.POLLIN}, {Fd: int32(k.wakeFD), Events: unix.POLLIN}}
 	if _, err := pollInput(fds, milliseconds); errors.Is(err, unix.EINTR) {

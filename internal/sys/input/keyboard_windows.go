@@ -14,10 +14,10 @@ import (
 
 // Keyboard reads a console key by key, and returns the bytes that a Unix terminal would send.
 type Keyboard struct {
-	console windows.Handle
-	usual   uint32
-	pending []byte
-	half    rune // the pending first half of a UTF-16 surrogate pair
+	console  windows.Handle
+	original uint32
+	pending  []byte
+	half     rune // the pending first half of a UTF-16 surrogate pair
 
 	mu   sync.Mutex
 	wake windows.Handle // an event; 0 after Close
@@ -26,7 +26,7 @@ type Keyboard struct {
 // OpenKeyboard fails unless f is a console. It changes no setting yet.
 func OpenKeyboard(f *os.File) (k *Keyboard, err error) {
 	k = &Keyboard{console: windows.Handle(f.Fd())}
-	if err := windows.GetConsoleMode(k.console, &k.usual); err != nil {
+	if err := windows.GetConsoleMode(k.console, &k.original); err != nil {
 		return nil, err
 	}
 	if k.wake, err = windows.CreateEvent(nil, 0, 0, nil); err != nil {
@@ -37,14 +37,14 @@ func OpenKeyboard(f *os.File) (k *Keyboard, err error) {
 
 // Raw switches to raw mode: every key, including Ctrl-C, is delivered at once and without echo.
 func (k *Keyboard) Raw() {
-	raw := k.usual&^(windows.ENABLE_ECHO_INPUT|windows.ENABLE_LINE_INPUT|windows.ENABLE_PROCESSED_INPUT|windows.ENABLE_MOUSE_INPUT) | windows.ENABLE_WINDOW_INPUT
+	raw := k.original&^(windows.ENABLE_ECHO_INPUT|windows.ENABLE_LINE_INPUT|windows.ENABLE_PROCESSED_INPUT|windows.ENABLE_MOUSE_INPUT) | windows.ENABLE_WINDOW_INPUT
 	if windows.SetConsoleMode(k.console, raw|windows.ENABLE_VIRTUAL_TERMINAL_INPUT) != nil { // bracketed paste needs this mode
 		_ = windows.SetConsoleMode(k.console, raw) // fails if the console is closed, which Read notices
 	}
 }
 
 // Restore restores the original settings. Text that was typed ahead stays.
-func (k *Keyboard) Restore() { _ = windows.SetConsoleMode(k.console, k.usual) }
+func (k *Keyboard) Restore() { _ = windows.SetConsoleMode(k.console, k.original) }
 
 // Size returns the size of the window, or zeros.
 func (k *Keyboard) Size() (columns, rows int) {
@@ -57,11 +57,11 @@ func (k *Keyboard) Size() (columns, rows int) {
 
 // Read waits up to timeout for input, or indefinitely if timeout is negative. woken reports that Wake or an
 // event without text, such as a resize, interrupted the wait. The error is io.EOF if the console is gone.
-func (k *Keyboard) Read(b []byte, pause time.Duration) (n int, woken bool, err error) {
+func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err error) {
 	if len(k.pending) == 0 {
 		milliseconds := uint32(windows.INFINITE)
-		if pause >= 0 {
-			milliseconds = uint32(pause.Milliseconds())
+		if timeout >= 0 {
+			milliseconds = uint32(timeout.Milliseconds())
 		}
 		switch which, err := windows.WaitForMultipleObjects([]windows.Handle{k.console, k.wake}, false, milliseconds); {
 		case err != nil, which == windows.WAIT_OBJECT_0 && !k.readEvents():

@@ -15,10 +15,10 @@ func Raise(s syscall.Signal) {
 	}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	var byDefault, ofGo sigaction
-	if setAction(s, &byDefault, &ofGo) {
+	var defaultAction, goAction sigaction
+	if setAction(s, &defaultAction, &goAction) {
 		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s) // takes effect before it returns
-		setAction(s, &ofGo, nil)
+		setAction(s, &goAction, nil)
 	}
 }
 

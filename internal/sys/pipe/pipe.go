@@ -33,13 +33,13 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 		return nil
 	}
 	for pause := 20 * time.Microsecond; ; pause = min(2*pause, 20*time.Millisecond) {
-		waits, gone := false, false
+		unread, gone := false, false
 		withDescriptor(f, func(fd uintptr) {
 			gone = readerIsGone(fd) // first, since the reader may read and close between the two calls
-			waits = hasUnread(fd)
+			unread = hasUnread(fd)
 		})
 		switch {
-		case !waits:
+		case !unread:
 			return nil
 		case gone:
 			return syscall.EPIPE

@@ -16,7 +16,7 @@ import (
 const socketVariable = "NOTIFY_SOCKET"
 
 // writeTimeout keeps an unresponsive service manager from delaying a job.
-const writeLimit = 100 * time.Millisecond
+const writeTimeout = 100 * time.Millisecond
 
 // While a service waits for its first connection, it regularly asks systemd to extend the startup timeout.
 const (
@@ -113,7 +113,7 @@ func send(lines ...string) bool {
 	}
 	defer watchdogPings.Do(serveWatchdog)
 	if conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket, Net: "unixgram"}); err == nil {
-		_ = conn.SetDeadline(time.Now().Add(writeLimit))
+		_ = conn.SetDeadline(time.Now().Add(writeTimeout))
 		_, _ = conn.Write([]byte(strings.Join(lines, "\n") + "\n"))
 		_ = conn.Close() // the datagram is sent
 	}

@@ -19,7 +19,7 @@ var errRefused = errtext.New(wsaConnRefused, "%v", syscall.ECONNREFUSED)
 
 // NormalizeErrno gives "connection refused" the same text on every system. Windows would use a localized
 // sentence.
-func Worded(errno syscall.Errno) error {
+func NormalizeErrno(errno syscall.Errno) error {
 	if errno == wsaConnRefused {
 		return errRefused
 	}

@@ -15,7 +15,7 @@ import (
 // address. Linux enforces that itself, whereas macOS and Windows allow 127.0.0.1:P and 0.0.0.0:P to be bound
 // at the same time.
 func Listen(ctx context.Context, network, address string) (net.Listener, error) {
-	if runtime.GOOS != "linux" && answers(ctx, network, address) {
+	if runtime.GOOS != "linux" && acceptsConnections(ctx, network, address) {
 		at, _ := net.ResolveTCPAddr(network, address) // the address has just been resolved successfully
 		return nil, &net.OpError{Op: "listen", Net: network, Addr: at, Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
 	}
@@ -23,10 +23,10 @@ func Listen(ctx context.Context, network, address string) (net.Listener, error) 
 }
 
 // probeTimeout is ample for a connection to this machine.
-const answerTime = time.Second
+const probeTimeout = time.Second
 
-// answers reports whether a connection to address, or for a wildcard to the loopback address, succeeds.
-func answers(ctx context.Context, network, address string) bool {
+// acceptsConnections reports whether a connection to address, or for a wildcard to the loopback address, succeeds.
+func acceptsConnections(ctx context.Context, network, address string) bool {
 	at, err := net.ResolveTCPAddr(network, address)
 	if err != nil || at.Port == 0 {
 		return false
@@ -37,7 +37,7 @@ func answers(ctx context.Context, network, address string) bool {
 	if !isLocal(at.IP) { // let bind report the real error
 		return false
 	}
-	c, err := (&net.Dialer{Timeout: answerTime}).DialContext(ctx, "tcp", at.String())
+	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", at.String())
 	if err == nil {
 		_ = c.Close() // nothing was sent
 	}

@@ -51,7 +51,7 @@ func (j Job) IsEmpty() bool {
 func (j Job) Kill(code int) { _ = windows.TerminateJobObject(windows.Handle(j), uint32(code)) }
 
 // DisableKillOnClose lets the processes keep running after the job is closed.
-func (j Job) Spare() { _ = j.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) }
+func (j Job) DisableKillOnClose() { _ = j.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) }
 
 // Close kills the processes that are left.
 func (j Job) Close() { _ = windows.CloseHandle(windows.Handle(j)) }

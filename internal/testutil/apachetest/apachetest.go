@@ -19,7 +19,7 @@ import (
 )
 
 // ErrExited means that a server exited before it was ready.
-var ErrEnded = errors.New("the server has ended")
+var ErrExited = errors.New("the server has ended")
 
 // Server is one ZooKeeper server. Dir contains zoo.cfg, server.log and the dataDir "data".
 type Server struct {
@@ -116,7 +116,7 @@ func (s *Server) Await(ctx context.Context) (string, error) {
 		}
 		select {
 		case <-s.ended:
-			return "", ErrEnded
+			return "", ErrExited
 		case <-ctx.Done():
 			return "", context.Cause(ctx)
 		case <-time.After(100 * time.Millisecond):

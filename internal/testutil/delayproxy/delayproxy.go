@@ -10,7 +10,7 @@ import (
 
 // Start starts a proxy for the server at addr and returns its loopback address. It accepts connections at
 // once, and delays the data in each direction by delay.
-func Start(addr string, delay time.Duration) (distant string, stop func(), err error) {
+func Start(addr string, delay time.Duration) (proxyAddr string, stop func(), err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", nil, err
@@ -58,9 +58,9 @@ func (d *delayProxy) forward(to, from net.Conn) {
 		_ = to.Close()
 		return
 	}
-	way := make(chan delayedChunk, 1<<10)
+	inFlight := make(chan delayedChunk, 1<<10)
 	d.wg.Go(func() {
-		for p := range way {
+		for p := range inFlight {
 			time.Sleep(time.Until(p.due))
 			if len(p.bytes) > 0 {
 				_, _ = to.Write(p.bytes) // the opposite direction detects a closed connection
@@ -71,9 +71,9 @@ func (d *delayProxy) forward(to, from net.Conn) {
 	b := make([]byte, 64<<10)
 	for {
 		n, err := from.Read(b)
-		way <- delayedChunk{bytes.Clone(b[:n]), time.Now().Add(d.delay)}
+		inFlight <- delayedChunk{bytes.Clone(b[:n]), time.Now().Add(d.delay)}
 		if err != nil {
-			close(way)
+			close(inFlight)
 			return
 		}
 	}

@@ -57,7 +57,7 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 		marks = append(marks, "") // as hints.Hint.Line shows it
 	}
 	for _, mark := range marks {
-		printed := expression(hint, command, mark)
+		printed := hintRegexp(hint, command, mark)
 		match := printed.FindStringSubmatch(output)
 		if match == nil {
 			continue
@@ -75,7 +75,7 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 
 // hintRegexp returns a regular expression that matches the printed hint. It captures the given command and
 // the values outside commands.
-func expression(hint hints.Hint, command int, mark string) *regexp.Regexp {
+func hintRegexp(hint hints.Hint, command int, mark string) *regexp.Regexp {
 	var text strings.Builder
 	within := 0
 	for _, part := range hint.Parts() {

@@ -11,7 +11,7 @@ import (
 // Each test binary reserves whole blocks of ports. Listening on a block's first port reserves the block.
 const (
 	firstPort, lastPort = 10_000, 20_000
-	portsEach           = 125
+	blockSize           = 125
 )
 
 var ports portPool
@@ -48,15 +48,15 @@ func (p *portPool) listen() (l net.Listener, port int, err error) {
 }
 
 func (p *portPool) addBlock() (err error) {
-	const blocks = (lastPort - firstPort) / portsEach
+	const blocks = (lastPort - firstPort) / blockSize
 	for i := range blocks {
-		first := firstPort + (os.Getpid()+i)%blocks*portsEach
+		first := firstPort + (os.Getpid()+i)%blocks*blockSize
 		var l net.Listener
 		if l, err = listen(first); err != nil {
 			continue
 		}
 		p.blocks = append(p.blocks, l)
-		for port := first + 1; port < first+portsEach; port++ {
+		for port := first + 1; port < first+blockSize; port++ {
 			p.free = append(p.free, port)
 		}
 		return nil

@@ -4,7 +4,7 @@ import "testing"
 
 func TestPortOfAStoppedServerIsNotGivenAgain(t *testing.T) {
 	given := make(map[string]bool)
-	for range 2 * portsEach {
+	for range 2 * blockSize {
 		l := Listen(t)
 		addr := l.Addr().String()
 		if err := l.Close(); err != nil || given[addr] {

@@ -10,7 +10,7 @@ import (
 // HoldDefaultPort occupies port 2181 until the test finishes. Every named cluster prefers that port, so one
 // test could take it while another test's cluster is down. All test binaries share the port: if only the
 // first held it, it would become free during the others' tests.
-func HoldUsual(t testing.TB) {
+func HoldDefaultPort(t testing.TB) {
 	t.Helper()
 	l, err := holdShared(t.Context(), 2181)
 	if err != nil {

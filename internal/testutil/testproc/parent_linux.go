@@ -7,4 +7,6 @@ import (
 
 // KillOnTestExit makes the kernel kill the process if the test binary exits without running its cleanups. It
 // works only on Linux.
-func EndWithTest(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }
+func KillOnTestExit(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+}

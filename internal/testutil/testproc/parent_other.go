@@ -4,5 +4,5 @@ package testproc
 
 import "os/exec"
 
-// EndWithTest does nothing on this system.
-func EndWithTest(*exec.Cmd) {}
+// KillOnTestExit does nothing on this system.
+func KillOnTestExit(*exec.Cmd) {}

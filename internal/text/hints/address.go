@@ -15,21 +15,21 @@ var withoutEnsemble = []string{"cluster", "context", "demo", "disk", "exit", "he
 // WithTargetFlags adds flags such as --context prod to each zooctl command in a hint that connects to an
 // ensemble. Otherwise the command would use the user's default ensemble. Commands that already start with a
 // flag are unchanged.
-func Address(text string, flags []string) string {
+func WithTargetFlags(text string, flags []string) string {
 	if len(flags) == 0 {
 		return text
 	}
 	if line, isLine := strings.CutPrefix(text, program); isLine {
-		return program + addressed(line, asWords(flags, shellquote.Word))
+		return program + prependFlags(line, asWords(flags, shellquote.Word))
 	}
 	pieces := strings.Split(text, "'"+program)
 	for i := 1; i < len(pieces); i++ {
-		pieces[i] = addressed(pieces[i], asWords(flags, shellquote.InHint))
+		pieces[i] = prependFlags(pieces[i], asWords(flags, shellquote.InHint))
 	}
 	return strings.Join(pieces, "'"+program)
 }
 
-func addressed(line, flags string) string {
+func prependFlags(line, flags string) string {
 	name := line[:strings.IndexAny(line+" ", " '")]
 	if strings.HasPrefix(name, "-") || slices.Contains(withoutEnsemble, name) {
 		return line

@@ -23,7 +23,7 @@ func TestOnlyCommandsOnAnEnsembleAreAddressed(t *testing.T) {
 		"'zooctl cluster ls', 'zooctl help'":    "'zooctl cluster ls', 'zooctl help'",
 		"'zooctl --servers h:1 undo' undoes it": "'zooctl --servers h:1 undo' undoes it",
 	} {
-		if got := Address(text, []string{"--context", "p"}); got != want {
+		if got := WithTargetFlags(text, []string{"--context", "p"}); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
@@ -49,8 +49,8 @@ func FuzzShReadsTheValuesOfACommand(f *testing.F) {
 		}
 		const hint Hint = "`zooctl rm disk:{value}:/x {value}`"
 		flags := []string{"--context", value}
-		quoted := Address(hint.With(value), flags)
-		for _, line := range []string{quoted[1 : len(quoted)-1], Address(hint.Line(value), flags)} {
+		quoted := WithTargetFlags(hint.With(value), flags)
+		for _, line := range []string{quoted[1 : len(quoted)-1], WithTargetFlags(hint.Line(value), flags)} {
 			got, err := exec.Command("sh", "-c", `zooctl() { printf '%s|' "$@"; }; `+line).Output()
 			if want := "--context|" + value + "|rm|disk:" + value + ":/x|" + value + "|"; err != nil || string(got) != want {
 				t.Errorf("%s: sh reads %q, want %q: %v", line, got, want, err)

@@ -58,7 +58,7 @@ const (
 )
 
 // Enabled reports whether the environment allows coloured output.
-func Wanted(getenv func(string) string) bool {
+func Enabled(getenv func(string) string) bool {
 	return getenv("NO_COLOR") == "" && getenv("TERM") != "dumb"
 }
 

@@ -17,7 +17,7 @@ const (
 	// Stall is how long all servers may be unresponsive. It equals the usual syncLimit.
 	Stall = 10 * time.Second
 	// Failover is the time allowed for a leader election, a reconnect and one write.
-	ServerChange = 3 * time.Second
+	Failover = 3 * time.Second
 	// Grace is the default time between SIGTERM and SIGKILL.
 	Grace = 5 * time.Second
 )
@@ -25,7 +25,7 @@ const (
 // DuplicateSignalWindow is the period in which repeated signals count as one, both for zooctl and for its
 // job. Duplicates are common: timeout(1) signals its child and then its process group, and systemd signals
 // every process in a unit.
-const SameRequest = time.Second
+const DuplicateSignalWindow = time.Second
 
 // DefaultTimeout is the default session timeout. The package comment derives it.
 const DefaultTimeout = 32 * time.Second
@@ -41,7 +41,7 @@ type Budget struct {
 // Only the leader expires sessions. A follower reports its active sessions every half tick. An observer may
 // report through a follower (observerMasterPort), which takes another half tick. Clients cannot read
 // tickTime, but a session timeout is at least two ticks, unless minSessionTimeout is lower.
-func (b Budget) Report() time.Duration {
+func (b Budget) ReportDelay() time.Duration {
 	if b.Observers {
 		return b.Timeout / 2
 	}
@@ -61,11 +61,11 @@ func (b Budget) LateHeartbeat() time.Duration { return b.Heartbeat() + b.Heartbe
 func (b Budget) ReplyTimeout() time.Duration { return max(b.Timeout/8, time.Second) }
 
 // SuspectAfter returns the elapsed time after which the servers may have lost contact with the session.
-func (b Budget) Doubt() time.Duration { return b.Report() + b.Timeout/4 }
+func (b Budget) SuspectAfter() time.Duration { return b.ReportDelay() + b.Timeout/4 }
 
 // Usable returns the part of the timeout during which a command may run. The rest is reserved for clock drift
 // and for killed processes to exit.
-func (b Budget) End() time.Duration { return b.Timeout - max(b.Timeout/10, time.Second) }
+func (b Budget) Usable() time.Duration { return b.Timeout - max(b.Timeout/10, time.Second) }
 
 // Outage returns the longest server outage that a lock holder can survive.
-func (b Budget) Outage() time.Duration { return max(b.End()-Grace, b.Timeout/2) }
+func (b Budget) Outage() time.Duration { return max(b.Usable()-Grace, b.Timeout/2) }

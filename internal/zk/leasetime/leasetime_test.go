@@ -20,17 +20,17 @@ func TestConfirmations(t *testing.T) {
 	}{
 		{"pings alone prove nothing", func() {
 			for s := 105.0; s <= 130; s += 5 {
-				k.Hear(at(s))
+				k.RecordReply(at(s))
 			}
 		}, at(100), at(100)},
-		{"a write proves the ping that was reported before it", func() { k.Agree(at(130.5)) }, at(125), at(120)},
-		{"a later write proves the next ping", func() { k.Agree(at(134)) }, at(130), at(125)},
+		{"a write proves the ping that was reported before it", func() { k.RecordQuorumAck(at(130.5)) }, at(125), at(120)},
+		{"a later write proves the next ping", func() { k.RecordQuorumAck(at(134)) }, at(130), at(125)},
 		{"many writes", func() {
 			for s := 134.0; s <= 150; s += 0.001 {
-				k.Agree(at(s))
+				k.RecordQuorumAck(at(s))
 			}
 		}, at(146), at(142)},
-		{"an answer that comes late", func() { k.Agree(at(120)) }, at(146), at(142)},
+		{"an answer that comes late", func() { k.RecordQuorumAck(at(120)) }, at(146), at(142)},
 	} {
 		step.do()
 		for account, times := range map[string][2]time.Duration{"follower": {k.follower, step.follower}, "observer": {k.observer, step.observer}} {
@@ -54,7 +54,7 @@ func TestConfirmations(t *testing.T) {
 func TestDefaultTimeoutIsTheSmallestThatHoldsTheSum(t *testing.T) {
 	t.Parallel()
 	b := Budget{Timeout: time.Second}
-	for b.Report()+b.LateHeartbeat()+Stall+ServerChange+Grace > b.End() {
+	for b.ReportDelay()+b.LateHeartbeat()+Stall+Failover+Grace > b.Usable() {
 		b.Timeout += time.Second
 	}
 	if b.Timeout != DefaultTimeout {

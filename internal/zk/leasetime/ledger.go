@@ -57,30 +57,30 @@ func (k *Ledger) Budget() Budget {
 func (k *Ledger) budget() Budget { return Budget{Timeout: k.timeout, Observers: k.observers} }
 
 // RecordReply records that the request sent at the given time was answered.
-func (k *Ledger) Hear(sent time.Duration) {
+func (k *Ledger) RecordReply(sent time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.rememberRequest(sent)
 }
 
-// Agree records that a quorum has acknowledged a write.
-func (k *Ledger) Agree(sent time.Duration) {
+// RecordQuorumAck records that a quorum has acknowledged a write.
+func (k *Ledger) RecordQuorumAck(sent time.Duration) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, at := range k.answeredRequests {
-		if at+k.report(false) > sent {
+		if at+k.reportDelay(false) > sent {
 			break
 		}
 		k.follower = max(k.follower, at)
-		if at+k.report(true) <= sent {
+		if at+k.reportDelay(true) <= sent {
 			k.observer = max(k.observer, at)
 		}
 	}
 	k.rememberRequest(sent)
 }
 
-func (k *Ledger) report(observers bool) time.Duration {
-	return Budget{Timeout: k.timeout, Observers: observers}.Report()
+func (k *Ledger) reportDelay(observers bool) time.Duration {
+	return Budget{Timeout: k.timeout, Observers: observers}.ReportDelay()
 }
 
 // rememberRequest records a send time, and drops old ones that no future write can use.
@@ -88,7 +88,7 @@ func (k *Ledger) rememberRequest(sent time.Duration) {
 	if n := len(k.answeredRequests); n == 0 || sent >= k.answeredRequests[n-1]+k.spacing() {
 		k.answeredRequests = append(k.answeredRequests, sent)
 	}
-	for len(k.answeredRequests) > 1 && k.answeredRequests[1]+k.report(true) <= sent {
+	for len(k.answeredRequests) > 1 && k.answeredRequests[1]+k.reportDelay(true) <= sent {
 		k.answeredRequests = k.answeredRequests[1:]
 	}
 }
@@ -119,7 +119,7 @@ func (k *Ledger) Steady(now time.Duration) bool {
 	// heartbeat interval. The third is for very long timeouts, which have margin to spare, and where one late
 	// ping would otherwise make the session unsteady for minutes.
 	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second), b.Timeout/32)
-	if now-last > b.Report()+gap {
+	if now-last > b.ReportDelay()+gap {
 		return false
 	}
 	for _, at := range k.answeredRequests {
@@ -149,5 +149,5 @@ func (k *Ledger) Due(now time.Duration) time.Duration {
 	if next == since { // there is no newer request to advance to yet, so one must be sent first
 		return since + b.Heartbeat()
 	}
-	return min(next+b.Report(), now+b.LateHeartbeat())
+	return min(next+b.ReportDelay(), now+b.LateHeartbeat())
 }

@@ -11,7 +11,7 @@ func TestLatePingDelaysOnlyAHolderThatHasNoMarginToSpare(t *testing.T) {
 	for timeout, want := range map[time.Duration]bool{DefaultTimeout: false, 10 * time.Minute: true} {
 		var k Ledger
 		k.Connect(time.Second, timeout)
-		k.Hear(time.Second + late)
+		k.RecordReply(time.Second + late)
 		if got := k.Steady(time.Second + late); got != want {
 			t.Errorf("with a timeout of %v, steady: %v", timeout, got)
 		}

@@ -44,7 +44,7 @@ func Parse(value string) (locks []Lock) {
 }
 
 // Filter returns a value for [Variable] that keeps only the given znodes from value.
-func Only(value string, nodes []string) string {
+func Filter(value string, nodes []string) string {
 	var lines []string
 	for _, l := range Parse(value) {
 		if slices.Contains(nodes, l.Node) {
@@ -57,7 +57,7 @@ func Only(value string, nodes []string) string {
 func (e Ensemble) line() string { return strings.TrimSuffix(e.Servers+"\t"+e.Context, "\t") }
 
 // WithEnsemble returns a copy of env in which znodes added later by [Add] belong to e.
-func On(env []string, e Ensemble) []string { return Add(env, e.line()) }
+func WithEnsemble(env []string, e Ensemble) []string { return Add(env, e.line()) }
 
 // Add returns a copy of env with nodes appended to [Variable].
 func Add(env []string, nodes ...string) []string { return AddTo(env, Variable, nodes...) }

@@ -83,7 +83,7 @@ func parseName(text string) (Name, error) {
 	case !HasMeta(text):
 		return Name{text: text}, nil
 	}
-	t := translation{rest: text}
+	t := translator{rest: text}
 	for t.rest != "" {
 		if err := t.element(); err != nil {
 			return Name{}, err
@@ -93,32 +93,32 @@ func parseName(text string) (Name, error) {
 	return Name{text, re}, err
 }
 
-// translation turns a pattern into a regular expression.
-type translation struct {
+// translator turns a pattern into a regular expression.
+type translator struct {
 	rest string
 	out  strings.Builder
 }
 
-func (t *translation) skip(prefix string) (found bool) {
+func (t *translator) skip(prefix string) (found bool) {
 	t.rest, found = strings.CutPrefix(t.rest, prefix)
 	return found
 }
 
-func (t *translation) element() (err error) {
+func (t *translator) element() (err error) {
 	switch {
 	case t.skip("*"):
 		t.out.WriteString(".*")
 	case t.skip("?"):
 		t.out.WriteString(".")
 	case t.skip("["):
-		err = t.set()
+		err = t.bracketExpr()
 	default:
 		_, err = t.character()
 	}
 	return err
 }
 
-func (t *translation) character() (rune, error) {
+func (t *translator) character() (rune, error) {
 	if t.skip(`\`) && t.rest == "" {
 		return 0, errors.New("a name ends with a backslash")
 	}
@@ -129,13 +129,13 @@ func (t *translation) character() (rune, error) {
 }
 
 // bracketExpr translates a bracket expression after its "[". A "]" in the first position is literal.
-func (t *translation) set() error {
+func (t *translator) bracketExpr() error {
 	t.out.WriteString("[")
 	if t.skip("!") || t.skip("^") {
 		t.out.WriteString("^")
 	}
 	for t.rest != "" {
-		if err := t.member(); err != nil {
+		if err := t.bracketItem(); err != nil {
 			return err
 		}
 		if t.skip("]") {
@@ -147,7 +147,7 @@ func (t *translation) set() error {
 }
 
 // bracketItem translates one character, range or class in a bracket expression.
-func (t *translation) member() error {
+func (t *translator) bracketItem() error {
 	if t.skip("[:") {
 		return t.class()
 	}
@@ -166,7 +166,7 @@ func (t *translation) member() error {
 	return err
 }
 
-func (t *translation) class() error {
+func (t *translator) class() error {
 	const classes = "alnum alpha blank cntrl digit graph lower print punct space upper xdigit"
 	for name := range strings.FieldsSeq(classes) {
 		if t.skip(name + ":]") {

@@ -37,7 +37,7 @@ func ParsePath(text string) (*Path, error) {
 }
 
 // ParseSubtrees parses a pattern for subtrees to exclude. Unlike [ParsePath], it allows a trailing "/".
-func Subtrees(text string) (*Path, error) {
+func ParseSubtrees(text string) (*Path, error) {
 	if len(text) > 2 {
 		text = strings.TrimSuffix(text, "/")
 	}

@@ -41,7 +41,7 @@ func TestNamesMatchAsInSh(t *testing.T) {
 func TestMalformedPatternsAreRefused(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "a", "//", "/a//b", "/a/../b", "/[", "/x*/[a", "/[]", "/[!]", "/[a-", `/a\`, "/[z-a]", "/[[:word:]]", "/[a/b]", "/\xff"} {
-		if _, err := Subtrees(text); err == nil {
+		if _, err := ParseSubtrees(text); err == nil {
 			t.Errorf("%q is accepted", text)
 		}
 	}
@@ -58,7 +58,7 @@ func TestCovers(t *testing.T) {
 		{"/[^k]?", "/éé/x", "/ka /é"},
 		{"/a[1]", "/a1 /a[1]/x", "/a"},
 	} {
-		p, err := Subtrees(c.pattern)
+		p, err := ParseSubtrees(c.pattern)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +77,7 @@ func FuzzCovers(f *testing.F) {
 	f.Add("/a/**/[!k]*", "/a/b/c")
 	f.Add(`/[[:digit:]\]-]?`, "/1a")
 	f.Fuzz(func(t *testing.T, text, path string) {
-		if p, err := Subtrees(text); err == nil && p.Covers(path) && !p.Covers(path+"/child") {
+		if p, err := ParseSubtrees(text); err == nil && p.Covers(path) && !p.Covers(path+"/child") {
 			t.Errorf("%q covers %q, but not its child", text, path)
 		}
 	})

@@ -8,7 +8,7 @@ import (
 
 func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
 	for _, text := range []string{"/app/db/locks", "/app/*/locks", "/**/locks", "/app/**", "/app", "/app/web/locks", "/**/db/**/x"} {
-		before, _ := Subtrees(text)
+		before, _ := ParseSubtrees(text)
 		for _, to := range []string{"/", "/copy", "/c*[y"} {
 			after := Rebase([]string{text}, "/app/db", to)
 			if before.Reaches("/app/db") != (len(after) > 0) {
@@ -16,7 +16,7 @@ func TestRebasedPatternsCoverTheSameZnodes(t *testing.T) {
 			}
 			for _, below := range []string{"/locks", "/locks/a", "/a/locks", "/x", "/a/x", "/password"} {
 				covered := slices.ContainsFunc(after, func(rebased string) bool {
-					p, err := Subtrees(rebased)
+					p, err := ParseSubtrees(rebased)
 					if err != nil {
 						t.Fatal(err)
 					}

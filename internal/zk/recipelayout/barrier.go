@@ -34,7 +34,7 @@ const HaltMark = "\nhalts"
 
 // ParseCount parses the value of a latch (the count needed to open it) or a semaphore (its number of
 // permits).
-func Count(data []byte) (n int, ok bool) {
+func ParseCount(data []byte) (n int, ok bool) {
 	n, err := strconv.Atoi(string(data))
 	return n, err == nil && n > 0
 }
@@ -46,7 +46,7 @@ func FormatMeeting(n int, last int64) []byte { return fmt.Appendf(nil, "%d %d", 
 // ParseMeeting parses the output of FormatMeeting.
 func ParseMeeting(data []byte) (n int, last int64, ok bool) {
 	a, b, _ := strings.Cut(string(data), " ")
-	n, ok = Count([]byte(a))
+	n, ok = ParseCount([]byte(a))
 	last, err := strconv.ParseInt(b, 10, 32)
 	return n, last, ok && err == nil && last >= -1
 }

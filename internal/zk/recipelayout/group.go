@@ -9,7 +9,7 @@ func IsPartyMember(name string) bool { return strings.HasSuffix(name, "__party__
 // MemberID returns the ID in a group member's znode name, without the UUID prefix that kazoo's ShallowParty
 // adds.
 func MemberID(name string) string {
-	if random, id, _ := strings.Cut(name, "-"); id != "" && IsHex(random) {
+	if random, id, _ := strings.Cut(name, "-"); id != "" && IsHexUUID(random) {
 		return id
 	}
 	return name

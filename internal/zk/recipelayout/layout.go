@@ -47,11 +47,11 @@ func Recognize(children []string) []Kind {
 		case QueueIdle:
 			add(Queue, has(QueueWorkers))
 		case PoolGiven:
-			add(Pool, !slices.ContainsFunc(Folders(Pool), func(folder string) bool { return !has(folder) }))
+			add(Pool, !slices.ContainsFunc(ParentZnodes(Pool), func(folder string) bool { return !has(folder) }))
 		case ShardMembers:
 			add(Shards, slices.ContainsFunc(children, IsShardKey))
 		case BarrierReady:
-			add(Barrier, slices.ContainsFunc(children, IsRandom))
+			add(Barrier, slices.ContainsFunc(children, IsUUID))
 		default:
 			kind := kindOfEntry(name)
 			add(kind, kind != "")
@@ -96,7 +96,7 @@ func kindOfEntry(name string) Kind {
 }
 
 // ParentZnodes returns the names of the fixed children under which a recipe stores its entries.
-func Folders(kind Kind) []string {
+func ParentZnodes(kind Kind) []string {
 	switch kind {
 	case Semaphore:
 		return []string{Permits, PermitWaiters}
@@ -130,10 +130,12 @@ const (
 	hexLength  = 32
 )
 
-// IsHex reports whether id is a UUID without hyphens, as kazoo writes it.
-func IsHex(id string) bool { return len(id) == hexLength && strings.Trim(id, "0123456789abcdef") == "" }
+// IsHexUUID reports whether id is a UUID without hyphens, as kazoo writes it.
+func IsHexUUID(id string) bool {
+	return len(id) == hexLength && strings.Trim(id, "0123456789abcdef") == ""
+}
 
-// IsRandom reports whether name is a UUID, with or without hyphens.
-func IsRandom(name string) bool {
-	return IsHex(name) || (len(name) == GUIDLength && IsHex(strings.ReplaceAll(name, "-", "")))
+// IsUUID reports whether name is a UUID, with or without hyphens.
+func IsUUID(name string) bool {
+	return IsHexUUID(name) || (len(name) == GUIDLength && IsHexUUID(strings.ReplaceAll(name, "-", "")))
 }

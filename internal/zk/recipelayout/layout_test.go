@@ -20,11 +20,11 @@ func FuzzNames(f *testing.F) {
 		if IsEntry(name) && len(Recognize([]string{name})) != 1 {
 			t.Errorf("%q is the entry of no recipe", name)
 		}
-		if stem, _ := Beside(name); !strings.HasPrefix(name, FirstLock(stem)) {
+		if stem, _ := ParseSibling(name); !strings.HasPrefix(name, FirstLock(stem)) {
 			t.Errorf("%q is beside %q", name, stem)
 		}
 		mark, number, _ := Split(name)
-		if party := Party(name, mark, number); party != name && !IsHex(party) {
+		if party := ContenderID(name, mark, number); party != name && !IsHexUUID(party) {
 			t.Errorf("%q is of the client %q", name, party)
 		}
 		ParseDelay(name)

@@ -61,18 +61,18 @@ const Revoke = "__REVOKE__"
 
 // ParseRevocation returns the client name in a lock znode's value, and whether the client has been asked to
 // release the lock. In Curator's own znodes, the revocation request overwrites the name.
-func Asked(data []byte) (who string, yes bool) {
+func ParseRevocation(data []byte) (who string, yes bool) {
 	who, yes = strings.CutSuffix(string(data), Revoke)
 	return strings.TrimSuffix(who, "\n"), yes
 }
 
 // ContenderID returns an ID shared by all znodes of one client in a lock queue: the UUID in name, or the
 // whole name if it has none. mark and number are the results of Split.
-func Party(name, mark, number string) string {
+func ContenderID(name, mark, number string) string {
 	id := strings.TrimSuffix(name, mark+number)
 	id = strings.TrimPrefix(id, "_c_")
 	id = strings.ReplaceAll(id, "-", "")
-	if IsHex(id) {
+	if IsHexUUID(id) {
 		return id
 	}
 	return name

@@ -82,11 +82,11 @@ func FirstLock(stem string) string {
 var siblings = [...]struct {
 	suffix string
 	kind   Kind
-}{{DoneSuffix, Once}, {TriedSuffix, Once}, {QueueSideSuffix, Queue}, {KazooWaitersSuffix, Semaphore}}
+}{{DoneSuffix, Once}, {TriedSuffix, Once}, {QueueSiblingSuffix, Queue}, {KazooWaitersSuffix, Semaphore}}
 
 // ParseSibling recognizes a znode that a recipe stores next to its path. It returns the name or path without
 // the suffix, and the recipe kind. The kind is "" for other znodes.
-func Beside(name string) (stem string, kind Kind) {
+func ParseSibling(name string) (stem string, kind Kind) {
 	for _, s := range siblings {
 		if stem, ok := strings.CutSuffix(name, s.suffix); ok {
 			return stem, s.kind

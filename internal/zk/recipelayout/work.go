@@ -21,7 +21,7 @@ const (
 
 // QueueSiblingSuffix is used for queues that store their items directly below their path. Such a queue keeps
 // its other znodes in a sibling with this suffix.
-const QueueSideSuffix = "-zooctl"
+const QueueSiblingSuffix = "-zooctl"
 
 // Name prefixes of queue items.
 const (

@@ -16,7 +16,7 @@ import (
 type Selector struct {
 	miss    string // warning to show if nothing matches
 	hit     atomic.Bool
-	named   atomic.Bool
+	warned  atomic.Bool
 	inValue func([]byte) bool // set only for selectors that match inside values
 }
 
@@ -24,7 +24,7 @@ type Selector struct {
 func (s *Selector) Hit() { s.hit.Store(true) }
 
 // isPending reports whether the selector has neither matched nor been warned about.
-func (s *Selector) isPending() bool { return !s.hit.Load() && !s.named.Load() }
+func (s *Selector) isPending() bool { return !s.hit.Load() && !s.warned.Load() }
 
 // Tally holds the selectors of one command. A nil Tally is empty.
 type Tally struct {
@@ -32,7 +32,7 @@ type Tally struct {
 
 	mu       sync.Mutex
 	all      []*Selector
-	subtrees []*subtrees
+	subtrees []*subtreePattern
 }
 
 // New returns a Tally that gives its warnings to warn.
@@ -70,18 +70,18 @@ func (t *Tally) SeeValue(data []byte) {
 	}
 }
 
-// WarnUnmatched warns once about each selector that has not matched. Call it after all candidates have been
+// NameMisses warns once about each selector that has not matched. Call it after all candidates have been
 // checked.
 func (t *Tally) NameMisses() {
 	for _, s := range t.selectors() {
 		if !s.hit.Load() {
-			t.name(s, s.miss)
+			t.warnOnce(s, s.miss)
 		}
 	}
 }
 
-func (t *Tally) name(s *Selector, warning string) {
-	if !s.named.Swap(true) {
+func (t *Tally) warnOnce(s *Selector, warning string) {
+	if !s.warned.Swap(true) {
 		t.warn(warning)
 	}
 }

@@ -11,10 +11,10 @@ import (
 
 // pathListSyntax matches an argument that contains several paths, in list syntaxes that other programs
 // accept.
-var list = lazyregexp.New(`[,;| ]/|\{.*,.*\}`)
+var pathListSyntax = lazyregexp.New(`[,;| ]/|\{.*,.*\}`)
 
 // subtreePattern is a selector for subtrees to exclude.
-type subtrees struct {
+type subtreePattern struct {
 	*Selector
 
 	flag, text string
@@ -25,21 +25,21 @@ type subtrees struct {
 // AddSubtrees registers the subtree pattern text, given with flag. The nothing argument, such as "no znode",
 // completes the warning "FLAG TEXT matches ...". Malformed patterns are ignored.
 func (t *Tally) AddSubtrees(flag, text, nothing string) {
-	p, err := pattern.Subtrees(text)
+	p, err := pattern.ParseSubtrees(text)
 	if err != nil {
 		return
 	}
 	miss := fmt.Sprintf("%s %s matches %s", flag, text, nothing)
-	if list().MatchString(text) {
+	if pathListSyntax().MatchString(text) {
 		miss += ": a pattern cannot list several paths, so give each subtree its own " + flag
 	}
 	s := t.Add(miss)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.subtrees = append(t.subtrees, &subtrees{s, flag, text, p, []string{text}})
+	t.subtrees = append(t.subtrees, &subtreePattern{s, flag, text, p, []string{text}})
 }
 
-func (t *Tally) patterns() []*subtrees {
+func (t *Tally) patterns() []*subtreePattern {
 	if t == nil {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (t *Tally) HitPattern(spelling string) {
 
 // HasPendingPatterns reports whether any subtree pattern has neither matched nor been warned about.
 func (t *Tally) HasPendingPatterns() bool {
-	return slices.ContainsFunc(t.patterns(), func(s *subtrees) bool { return s.isPending() })
+	return slices.ContainsFunc(t.patterns(), func(s *subtreePattern) bool { return s.isPending() })
 }
 
 // CheckReach warns about patterns that exclude all of root, and about patterns that cannot match anything
@@ -74,10 +74,10 @@ func (t *Tally) CheckReach(root string, others ...string) {
 	for _, s := range t.patterns() {
 		switch {
 		case s.pattern.Covers(root):
-			t.name(s.Selector, fmt.Sprintf("%s %s matches all of %s", s.flag, s.text, root))
+			t.warnOnce(s.Selector, fmt.Sprintf("%s %s matches all of %s", s.flag, s.text, root))
 		case !slices.ContainsFunc(roots, s.pattern.Reaches):
-			t.name(s.Selector, fmt.Sprintf("%s %s can match nothing in %s: a pattern is the whole path, such as %s",
-				s.flag, s.text, strings.Join(roots, " or "), wholePath(root, s.text)))
+			t.warnOnce(s.Selector, fmt.Sprintf("%s %s can match nothing in %s: a pattern is the whole path, such as %s",
+				s.flag, s.text, strings.Join(roots, " or "), suggestFullPath(root, s.text)))
 		}
 	}
 }
@@ -85,7 +85,7 @@ func (t *Tally) CheckReach(root string, others ...string) {
 // suggestFullPath guesses the intended form of a pattern that lies outside root. If the pattern contains
 // root, the text before that is assumed to be a chroot. Otherwise the pattern is assumed to be relative to
 // root.
-func wholePath(root, text string) string {
+func suggestFullPath(root, text string) string {
 	if at := strings.Index(text, pattern.Escape(root)+"/"); at > 0 {
 		return text[at:]
 	}
@@ -98,7 +98,7 @@ func wholePath(root, text string) string {
 func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	both := slices.Clone(patterns)
 	for _, text := range patterns {
-		if p, err := pattern.Subtrees(text); err != nil || root == other || p.Covers(other) {
+		if p, err := pattern.ParseSubtrees(text); err != nil || root == other || p.Covers(other) {
 			continue
 		}
 		rebased := pattern.Rebase([]string{text}, other, root)
@@ -130,7 +130,7 @@ func (t *Tally) FromRoot(root, chroot string) (all []Misspelt) {
 		if rest, ok := strings.CutPrefix(s.text, pattern.Escape(chroot)+"/"); ok && strings.HasPrefix("/"+rest, strings.TrimSuffix(pattern.Escape(root), "/")+"/") {
 			meant = "/" + rest
 		}
-		if p, err := pattern.Subtrees(meant); err == nil && !s.hit.Load() {
+		if p, err := pattern.ParseSubtrees(meant); err == nil && !s.hit.Load() {
 			all = append(all, Misspelt{s.flag, s.text, meant, p})
 		}
 	}

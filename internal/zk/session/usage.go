@@ -9,8 +9,8 @@ type usage int
 const (
 	shared usage = iota
 	ownedByProgram
-	disposable
-	endsAtRead
+	oneShot
+	closeAfterRead
 )
 
 type usageKey struct{}
@@ -36,14 +36,14 @@ func OwnedByProgram(ctx context.Context) context.Context { return advance(ctx, o
 // OneShot marks the session as needed only for the work done with ctx. It has no effect without
 // [OwnedByProgram]. If the session is closed early or expires, the next request opens a new one, at most
 // once. The work must therefore not rely on ephemeral znodes or watches.
-func Disposable(ctx context.Context) context.Context { return advance(ctx, disposable) }
+func OneShot(ctx context.Context) context.Context { return advance(ctx, oneShot) }
 
 // IsOneShot reports whether [OneShot] is in effect.
-func IsDisposable(ctx context.Context) bool { return usageOf(ctx) >= disposable }
+func IsOneShot(ctx context.Context) bool { return usageOf(ctx) >= oneShot }
 
 // LastRead saves a round trip by pipelining the close of a one-shot session after the first read with ctx.
 // There is no equivalent for writes, because a server may reject the write and still execute the close.
-func LastRead(ctx context.Context) context.Context { return advance(ctx, endsAtRead) }
+func LastRead(ctx context.Context) context.Context { return advance(ctx, closeAfterRead) }
 
 // IsLastRead reports whether [LastRead] is in effect.
-func IsLastRead(ctx context.Context) bool { return usageOf(ctx) == endsAtRead }
+func IsLastRead(ctx context.Context) bool { return usageOf(ctx) == closeAfterRead }

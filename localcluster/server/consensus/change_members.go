@@ -25,7 +25,7 @@ const (
 // reconcileMembers runs on every tick of the Raft loop. On the leader, it moves the membership one step
 // towards the machine's target. New members first join as learners. Once they have caught up, the voter set
 // changes atomically by joint consensus. A leader that is about to lose its vote transfers leadership first.
-func (n *Node) moveMembers() {
+func (n *Node) reconcileMembers() {
 	m := n.members.Load()
 	if n.rn.BasicStatus().RaftState != raft.StateLeader {
 		n.newVoters = nil
@@ -33,7 +33,7 @@ func (n *Node) moveMembers() {
 	}
 	if m.next != nil {
 		n.newVoters = nil
-		n.endChange()
+		n.leaveJointConsensus()
 		return
 	}
 	if n.removeEmptied(m) {
@@ -41,10 +41,10 @@ func (n *Node) moveMembers() {
 	}
 	want := n.cfg.Machine.Target()
 	if len(want) == 0 {
-		want = peers(m.now)
+		want = peers(m.current)
 	}
-	gone := slices.ContainsFunc(m.now, n.hasStopped)
-	if !gone && slices.Equal(peers(m.now), want) {
+	gone := slices.ContainsFunc(m.current, n.hasStopped)
+	if !gone && slices.Equal(peers(m.current), want) {
 		n.newVoters = nil
 		return
 	}
@@ -53,11 +53,11 @@ func (n *Node) moveMembers() {
 		return
 	}
 	if gone { // remove stopped servers first, because their IDs may rejoin with different data
-		n.change(m, peers(m.now))
+		n.proposeMembers(m, peers(m.current))
 		return
 	}
-	if extra := newcomers(m.now, want); len(extra) > 0 {
-		n.change(m, append(peers(m.now), extra...))
+	if extra := newcomers(m.current, want); len(extra) > 0 {
+		n.proposeMembers(m, append(peers(m.current), extra...))
 		return
 	}
 	switch n.caughtUp(m, want) {
@@ -73,14 +73,14 @@ func (n *Node) moveMembers() {
 				return
 			}
 		}
-		n.change(m, want)
+		n.proposeMembers(m, want)
 	}
 }
 
 // leaveJointConsensus proposes the entry that completes a joint consensus. The Raft library normally does
 // this when it applies the change, but during a leadership transfer it would wait until another entry
 // arrives.
-func (n *Node) endChange() {
+func (n *Node) leaveJointConsensus() {
 	n.retryChangeIn--
 	if n.retryChangeIn <= 0 {
 		n.retryChangeIn = changeTicks
@@ -116,12 +116,12 @@ func newcomers(now []member, want []Peer) []Peer {
 
 // proposeMembers proposes a new member list. A server that is not in the list loses its vote, but keeps
 // receiving the log for as long as it runs.
-func (n *Node) change(m *membership, want []Peer) {
+func (n *Node) proposeMembers(m *membership, want []Peer) {
 	cc, next := &pb.ConfChangeV2{}, members(want)
 	add := func(typ pb.ConfChangeType, id uint64) {
 		cc.Changes = append(cc.Changes, &pb.ConfChangeSingle{Type: &typ, NodeId: &id})
 	}
-	for _, p := range m.now {
+	for _, p := range m.current {
 		switch {
 		case find(next, p.ID) != nil:
 		case n.isReachable(p.ID) && !n.isEmptied(p):
@@ -131,9 +131,9 @@ func (n *Node) change(m *membership, want []Peer) {
 			add(pb.ConfChangeRemoveNode, p.ID)
 		}
 	}
-	cc.Context = appendMembers(nil, setAddedIndex(sorted(next), m.now, 0))
+	cc.Context = appendMembers(nil, setAddedIndex(sorted(next), m.current, 0))
 	for _, p := range next {
-		old := find(m.now, p.ID)
+		old := find(m.current, p.ID)
 		switch {
 		case old != nil && old.Observer == p.Observer:
 		case p.Observer:
@@ -146,7 +146,7 @@ func (n *Node) change(m *membership, want []Peer) {
 		add(pb.ConfChangeUpdateNode, n.cfg.ID)
 	}
 	n.retryChangeIn = changeTicks
-	_ = n.rn.ProposeConfChange(cc) // moveMembers proposes it again if it is lost
+	_ = n.rn.ProposeConfChange(cc) // reconcileMembers proposes it again if it is lost
 }
 
 // votersState describes whether the target voters are ready to vote.
@@ -187,7 +187,7 @@ func (n *Node) caughtUp(m *membership, want []Peer) votersState {
 			continue
 		}
 		coming := n.mayCatchUp(p.ID, pr)
-		if old := find(m.now, p.ID); old == nil || old.Observer {
+		if old := find(m.current, p.ID); old == nil || old.Observer {
 			waitNew = waitNew || coming
 		} else {
 			waitOld = waitOld || coming

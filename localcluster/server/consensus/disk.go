@@ -37,10 +37,10 @@ const (
 type disk struct {
 	dir    string
 	logs   string // parent of wal/
-	number uint64 // random ID of this data directory; see knownPeers
+	dataID uint64 // random ID of this data directory; see knownPeers
 	wal    *wal.Log
 	hard   *pb.HardState
-	marks  []mark // the snapshots on disk, oldest first
+	marks  []snapshotMark // the snapshots on disk, oldest first
 	buf    []byte
 }
 
@@ -66,7 +66,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 		return nil, nil, err
 	}
 	p := &replayedLog{}
-	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.head, Synced: cfg.Meter.Synced}, p.read)
+	w, err := wal.Open(d.walDir(), wal.Options{NoSync: cfg.NoSync, Sync: cfg.sync, Head: d.segmentHead, Synced: cfg.Meter.Synced}, p.read)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot open the log: %w", err)
 	}
@@ -74,7 +74,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	if isNew {
 		p.hard = d.hard
 		p.marks = d.marks
-		p.number = d.number
+		p.dataID = d.dataID
 		if err := wal.SyncDir(d.logs); err != nil {
 			return nil, nil, errors.Join(err, w.Close())
 		}
@@ -90,7 +90,7 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 	}
 	d.hard = p.hard
 	d.marks = p.marks
-	d.number = p.number
+	d.dataID = p.dataID
 	st.keep = cfg.KeepBytes
 	return d, st, nil
 }
@@ -98,27 +98,27 @@ func openDisk(cfg *Config) (*disk, *storage, error) {
 // setInitialState sets the state of a new data directory. All initial members start with the same empty
 // snapshot at index 1, which lists the members. A node that joins later starts with no snapshot.
 func (d *disk) setInitialState(cfg *Config) error {
-	var number [8]byte
-	if _, err := rand.Read(number[:]); err != nil {
+	var dataID [8]byte
+	if _, err := rand.Read(dataID[:]); err != nil {
 		return err
 	}
-	d.number = binary.LittleEndian.Uint64(number[:]) | 1 // not 0
+	d.dataID = binary.LittleEndian.Uint64(dataID[:]) | 1 // not 0
 	one, none := uint64(1), uint64(0)
 	if cfg.Join {
 		d.hard = &pb.HardState{Term: &none, Commit: &none}
-		d.marks = []mark{{conf: &pb.ConfState{}, members: &membership{}}}
+		d.marks = []snapshotMark{{conf: &pb.ConfState{}, members: &membership{}}}
 		return nil
 	}
-	m := &membership{version: 1, now: setAddedIndex(members(cfg.Peers), nil, 1)}
+	m := &membership{version: 1, current: setAddedIndex(members(cfg.Peers), nil, 1)}
 	d.hard = &pb.HardState{Term: &one, Commit: &one}
-	d.marks = []mark{{index: 1, term: 1, conf: m.confState(), members: m}}
+	d.marks = []snapshotMark{{index: 1, term: 1, conf: m.confState(), members: m}}
 	return nil
 }
 
 // segmentHead returns the first record of a new log segment. It repeats the data ID, hard state and snapshot
 // marks, so that older segments can be deleted.
-func (d *disk) head() []byte {
-	b := appendHard(appendUints([]byte{itemData}, d.number), d.hard)
+func (d *disk) segmentHead() []byte {
+	b := appendHardState(appendUints([]byte{itemDataID}, d.dataID), d.hard)
 	for _, m := range d.marks {
 		m.replaces = false // only the original mark may invalidate earlier entries
 		b = appendMark(b, m)
@@ -164,11 +164,11 @@ func (d *disk) snapDir() string { return filepath.Join(d.dir, "snap") }
 
 // append writes the messages' entries, votes and snapshots with a single fsync. After that it adds them to the log
 // in memory.
-func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
+func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error {
 	hard := d.hard
 	b := d.buf[:0]
 	tag := uint64(0)
-	var fresh []mark
+	var fresh []snapshotMark
 	for _, m := range made {
 		if m.index > d.newestSnapshot() {
 			fresh = append(fresh, m)
@@ -182,7 +182,7 @@ func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
 			if err != nil {
 				return err
 			}
-			s := mark{index: meta.GetIndex(), term: meta.GetTerm(), conf: meta.GetConfState(), members: members, replaces: true}
+			s := snapshotMark{index: meta.GetIndex(), term: meta.GetTerm(), conf: meta.GetConfState(), members: members, replaces: true}
 			if _, err := d.saveSnapshot(s, writeBytes(m.Snapshot.GetData())); err != nil {
 				return err
 			}
@@ -198,7 +198,7 @@ func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
 	}
 	// A new commit index alone is not worth an fsync, because the node learns it again after a restart.
 	if len(b) > 0 || hard.GetTerm() != d.hard.GetTerm() || hard.GetVote() != d.hard.GetVote() {
-		b = appendHard(b, hard)
+		b = appendHardState(b, hard)
 		if err := d.wal.Append(b, tag); err != nil {
 			return err
 		}
@@ -209,7 +209,7 @@ func (d *disk) append(ms []*pb.Message, made []mark, st *storage) error {
 	if err := d.addToMemory(ms, st); err != nil {
 		return err
 	}
-	return d.dropOld(fresh)
+	return d.compact(fresh)
 }
 
 // newestSnapshot returns the index of the newest snapshot.
@@ -232,7 +232,7 @@ func (d *disk) addToMemory(ms []*pb.Message, st *storage) error {
 
 // compact records the new snapshots, then deletes all but the last two snapshots and the log segments that
 // precede them.
-func (d *disk) dropOld(fresh []mark) error {
+func (d *disk) compact(fresh []snapshotMark) error {
 	if len(fresh) == 0 {
 		return nil
 	}

@@ -39,7 +39,7 @@ func (n *Node) LogBytes() int {
 // Left returns the number of removed servers that still receive the log.
 func (n *Node) Left() int {
 	m := n.members.Load()
-	return len(m.now) - len(peers(m.now))
+	return len(m.current) - len(peers(m.current))
 }
 
 // HasSnapshotForAFollower reports whether a snapshot is ready to be sent.

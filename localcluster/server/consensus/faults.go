@@ -67,7 +67,7 @@ func (n *Node) registerInbound(in *inbound) (forget func()) {
 // dropsIncoming reports whether to drop a frame that has just arrived, and whether to close the connection
 // because it has a gap and the fault is over. It rechecks the fault after setting in.lost to avoid a race
 // with SetLinks: either this check sees the new table, or SetLinks sees in.lost.
-func (n *Node) dropsIncoming(in *inbound) (lost, over bool) {
+func (n *Node) dropsIncoming(in *inbound) (lost, mustClose bool) {
 	if !n.fault(in.id).Deaf {
 		return false, in.lost.Load()
 	}
@@ -121,10 +121,10 @@ type delayedFrames struct {
 
 // takeQueue removes and returns the queued frames, unless another goroutine is writing. isWriter means that
 // the caller itself set l.busy.
-func (l *link) takeQueue(mine bool) (p delayedFrames, ok bool) {
+func (l *link) takeQueue(isWriter bool) (p delayedFrames, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.queue) == 0 || (l.busy && !mine) {
+	if len(l.queue) == 0 || (l.busy && !isWriter) {
 		return p, false
 	}
 	p = delayedFrames{b: l.queue, snaps: l.snaps}

@@ -22,12 +22,12 @@ import (
 // The accepting side replies with its challenge, data ID, membership version and a verdict. Integers are 8
 // bytes long. See knownPeers for data IDs.
 const (
-	handshakeMagic = "zooctl2\n"
-	challengeLen   = 32
-	handshakeTime  = 5 * time.Second
-	helloLen       = len(handshakeMagic) + 4*8 + challengeLen + 1
-	answerLen      = challengeLen + 2*8 + 1
-	maxAddr        = 255
+	handshakeMagic   = "zooctl2\n"
+	challengeLen     = 32
+	handshakeTimeout = 5 * time.Second
+	helloLen         = len(handshakeMagic) + 4*8 + challengeLen + 1
+	answerLen        = challengeLen + 2*8 + 1
+	maxAddr          = 255
 )
 
 // Verdicts that the accepting side returns about the dialing node.
@@ -39,11 +39,11 @@ const (
 
 // identity is the information that a node sends about itself in a handshake.
 type identity struct {
-	id, number, version uint64
+	id, dataID, version uint64
 	addr                string
 }
 
-var errSecret = fmt.Errorf("%w: the peer does not know the secret of this cluster", errRefused)
+var errSecret = fmt.Errorf("%w: the peer does not know the secret of this cluster", errRejected)
 
 // proof returns one side's HMAC. Including role prevents a reflection attack, in which one side sends back
 // the other's proof.
@@ -57,15 +57,15 @@ func proof(secret []byte, role string, hello, challenge []byte) []byte {
 
 // peerAnswer is the accepting side's handshake reply.
 type peerAnswer struct {
-	number, version uint64 // the peer's data ID and membership version
+	dataID, version uint64 // the peer's data ID and membership version
 	verdict         byte
 }
 
 // dialHandshake performs the dialing side of the handshake.
 func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peerAnswer, err error) {
-	_ = nc.SetDeadline(time.Now().Add(handshakeTime))
+	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
 	hello := []byte(handshakeMagic)
-	for _, v := range [...]uint64{me.id, peer, me.number, me.version} {
+	for _, v := range [...]uint64{me.id, peer, me.dataID, me.version} {
 		hello = binary.BigEndian.AppendUint64(hello, v)
 	}
 	hello = append(hello, challenge()...)
@@ -78,15 +78,15 @@ func dialHandshake(nc net.Conn, secret []byte, me identity, peer uint64) (g peer
 	if _, err := io.ReadFull(nc, answer[:]); err != nil {
 		return g, fmt.Errorf("handshake: %w", err)
 	}
-	said := answer[:answerLen]
-	if !hmac.Equal(answer[answerLen:], proof(secret, "accepts", hello, said)) {
+	fields := answer[:answerLen]
+	if !hmac.Equal(answer[answerLen:], proof(secret, "accepts", hello, fields)) {
 		return g, errSecret
 	}
-	if _, err := nc.Write(proof(secret, "dials", hello, said)); err != nil {
+	if _, err := nc.Write(proof(secret, "dials", hello, fields)); err != nil {
 		return g, err
 	}
-	g.number, g.version = binary.BigEndian.Uint64(said[challengeLen:]), binary.BigEndian.Uint64(said[challengeLen+8:])
-	g.verdict = said[answerLen-1]
+	g.dataID, g.version = binary.BigEndian.Uint64(fields[challengeLen:]), binary.BigEndian.Uint64(fields[challengeLen+8:])
+	g.verdict = fields[answerLen-1]
 	return g, nc.SetDeadline(time.Time{})
 }
 
@@ -102,7 +102,7 @@ type inbound struct {
 // acceptHandshake starts the accepting side of the handshake by reading the peer's hello. [inbound.answer]
 // completes it.
 func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
-	_ = nc.SetDeadline(time.Now().Add(handshakeTime))
+	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
 	hello := make([]byte, helloLen, helloLen+maxAddr)
 	if _, err := io.ReadFull(nc, hello); err != nil {
 		return nil, fmt.Errorf("handshake: %w", err)
@@ -114,13 +114,13 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	if _, err := io.ReadFull(nc, hello[helloLen:]); err != nil {
 		return nil, fmt.Errorf("handshake: %w", err)
 	}
-	said := hello[len(handshakeMagic):]
+	fields := hello[len(handshakeMagic):]
 	in := &inbound{nc: nc, hello: hello}
-	in.id = binary.BigEndian.Uint64(said)
-	in.number = binary.BigEndian.Uint64(said[16:])
-	in.version = binary.BigEndian.Uint64(said[24:])
+	in.id = binary.BigEndian.Uint64(fields)
+	in.dataID = binary.BigEndian.Uint64(fields[16:])
+	in.version = binary.BigEndian.Uint64(fields[24:])
 	in.addr = string(hello[helloLen:])
-	if to := binary.BigEndian.Uint64(said[8:]); to != own {
+	if to := binary.BigEndian.Uint64(fields[8:]); to != own {
 		return nil, fmt.Errorf("it wants server %d, this is %d", to, own)
 	}
 	if in.id == own || in.id == 0 {
@@ -131,19 +131,19 @@ func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 
 // answer completes the handshake: it sends the verdict and this node's proof, then verifies the peer's proof.
 func (in *inbound) answer(secret []byte, me identity, verdict byte) error {
-	said := challenge()
-	for _, v := range [...]uint64{me.number, me.version} {
-		said = binary.BigEndian.AppendUint64(said, v)
+	fields := challenge()
+	for _, v := range [...]uint64{me.dataID, me.version} {
+		fields = binary.BigEndian.AppendUint64(fields, v)
 	}
-	said = append(said, verdict)
-	if _, err := in.nc.Write(append(said, proof(secret, "accepts", in.hello, said)...)); err != nil {
+	fields = append(fields, verdict)
+	if _, err := in.nc.Write(append(fields, proof(secret, "accepts", in.hello, fields)...)); err != nil {
 		return err
 	}
 	var theirs [sha256.Size]byte
 	if _, err := io.ReadFull(in.nc, theirs[:]); err != nil {
 		return fmt.Errorf("the peer closed the connection during the handshake; it may have another secret: %w", err)
 	}
-	if !hmac.Equal(theirs[:], proof(secret, "dials", in.hello, said)) {
+	if !hmac.Equal(theirs[:], proof(secret, "dials", in.hello, fields)) {
 		return errSecret
 	}
 	return in.nc.SetDeadline(time.Time{})

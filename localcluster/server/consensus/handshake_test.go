@@ -63,7 +63,7 @@ func TestPeerWithAnotherSecret(t *testing.T) {
 		}
 		refusals.Log(nc.RemoteAddr(), err)
 		_ = nc.Close()
-		if err := <-dialled; !errors.Is(err, errRefused) { // which is what run waits longer after
+		if err := <-dialled; !errors.Is(err, errRejected) { // which is what run waits longer after
 			t.Errorf("the side that dials: %v", err)
 		}
 	}

@@ -27,7 +27,7 @@ type knownPeers struct {
 	byID map[uint64]peerData
 }
 
-type peerData struct{ since, number uint64 }
+type peerData struct{ addedIndex, dataID uint64 }
 
 func knownPeersFile(dir string) string { return filepath.Join(dir, "peers") }
 
@@ -48,40 +48,40 @@ func readKnownPeers(r io.Reader) (map[uint64]peerData, error) {
 		var id uint64
 		var peer peerData
 		var sum uint32
-		if n, err := fmt.Sscanf(lines.Text(), "%d %d %x %x", &id, &peer.since, &peer.number, &sum); n != 4 || err != nil || line(id, peer) != lines.Text() {
+		if n, err := fmt.Sscanf(lines.Text(), "%d %d %x %x", &id, &peer.addedIndex, &peer.dataID, &sum); n != 4 || err != nil || formatPeerLine(id, peer) != lines.Text() {
 			continue
 		}
-		if peer.since >= byID[id].since {
+		if peer.addedIndex >= byID[id].addedIndex {
 			byID[id] = peer
 		}
 	}
 	return byID, lines.Err()
 }
 
-func line(id uint64, peer peerData) string {
-	s := fmt.Sprintf("%d %d %x", id, peer.since, peer.number)
+func formatPeerLine(id uint64, peer peerData) string {
+	s := fmt.Sprintf("%d %d %x", id, peer.addedIndex, peer.dataID)
 	return fmt.Sprintf("%s %08x", s, crc32.Checksum([]byte(s), castagnoli()))
 }
 
 // dataIDOf returns the data ID recorded for a member, or 0 if there is none.
-func (a *knownPeers) dataNumber(m *member) uint64 {
+func (a *knownPeers) dataIDOf(m *member) uint64 {
 	if m == nil {
 		return 0
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if peer := a.byID[m.ID]; peer.since >= m.since { // the record can be newer than m while the log is being replayed
-		return peer.number
+	if peer := a.byID[m.ID]; peer.addedIndex >= m.addedIndex { // the record can be newer than m while the log is being replayed
+		return peer.dataID
 	}
 	return 0
 }
 
 // record persists a member's data ID. It fails if the member previously had a different data ID.
-func (a *knownPeers) record(m *member, number uint64) error {
+func (a *knownPeers) record(m *member, dataID uint64) error {
 	if m == nil {
 		return nil // not a member yet
 	}
-	peer := peerData{m.since, number}
+	peer := peerData{m.addedIndex, dataID}
 	if known, err := a.lookUp(m.ID, peer, false); known || err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func (a *knownPeers) record(m *member, number uint64) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString("\n" + line(m.ID, peer) + "\n") // the first newline ends a truncated line
+	_, err = f.WriteString("\n" + formatPeerLine(m.ID, peer) + "\n") // the first newline ends a truncated line
 	if err == nil && !a.noSync {
 		err = f.Sync()
 	}
@@ -102,17 +102,17 @@ func (a *knownPeers) record(m *member, number uint64) error {
 
 // lookUp reports whether a member is recorded with the given data ID, and fails if it is recorded with a
 // different one. If insert is set, an unknown member is added to the in-memory table.
-func (a *knownPeers) lookUp(id uint64, peer peerData, note bool) (known bool, err error) {
+func (a *knownPeers) lookUp(id uint64, peer peerData, insert bool) (known bool, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch old := a.byID[id]; {
-	case old.since < peer.since || old.number == 0:
-	case old.number == peer.number:
+	case old.addedIndex < peer.addedIndex || old.dataID == 0:
+	case old.dataID == peer.dataID:
 		return true, nil
 	default:
 		return false, &lostDataError{id, ErrLostData}
 	}
-	if note {
+	if insert {
 		a.byID[id] = peer
 	}
 	return false, nil

@@ -7,7 +7,7 @@ func (n *Node) Learners() (all []Peer, left int) {
 		return nil, 0
 	}
 	links := *n.links.Load()
-	for _, m := range n.members.Load().now {
+	for _, m := range n.members.Load().current {
 		switch l := links[m.ID]; {
 		case l == nil || !l.up.Load() || n.ticks.Load()-l.lastFrameTick.Load() > electionTicks:
 		case m.left:

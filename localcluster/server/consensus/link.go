@@ -26,19 +26,19 @@ const (
 )
 
 const (
-	maxFrame       = 1 << 30   // a snapshot is a single frame
-	maxQueue       = 256 << 20 // bytes that may be queued for a peer; beyond that the link is closed
-	keepQueue      = 64 << 10  // largest buffer that is kept for reuse
-	firstRead      = 64 << 10  // initial allocation for an incoming frame, in bytes
-	minRedialPause = 2 * time.Millisecond
-	maxRedialPause = 50 * time.Millisecond
+	maxFrame        = 1 << 30   // a snapshot is a single frame
+	maxQueue        = 256 << 20 // bytes that may be queued for a peer; beyond that the link is closed
+	maxReusedBuffer = 64 << 10  // largest buffer that is kept for reuse
+	initialReadSize = 64 << 10  // initial allocation for an incoming frame, in bytes
+	minRedialPause  = 2 * time.Millisecond
+	maxRedialPause  = 50 * time.Millisecond
 	// rejectedRedialPause is the delay before redialling after either side has rejected the handshake.
-	refusedRedialPause = time.Second
+	rejectedRedialPause = time.Second
 )
 
 var (
 	errQueueFull = errors.New("peer does not keep up")
-	errRefused   = errors.New("refused")
+	errRejected  = errors.New("refused")
 )
 
 // link is the outgoing connection to one peer. Traffic from the peer arrives on a separate connection, which
@@ -58,18 +58,18 @@ type link struct {
 	lastFrameTick atomic.Int64 // tick of the last frame from the peer
 	leads         atomic.Bool  // the peer has acted as leader on its current connection
 
-	mu         sync.Mutex
-	addrs      []string                  // addresses to try
-	nonMember  uint64                    // 0 for a member; otherwise the membership version that the peer reported
-	conn       net.Conn                  // nil while disconnected
-	tryWrite   func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
-	busy       bool                      // a goroutine is writing, or holds frames that come before queue
-	queue      []byte
-	spare      []byte
-	snaps      int           // number of snapshots in queue
-	fault      Link          // simulated fault
-	lost       bool          // the fault has dropped frames on conn
-	wakeSender chan struct{} // wakes sendLoop
+	mu               sync.Mutex
+	addrs            []string                  // addresses to try
+	nonMemberVersion uint64                    // 0 for a member; otherwise the membership version that the peer reported
+	conn             net.Conn                  // nil while disconnected
+	tryWrite         func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
+	busy             bool                      // a goroutine is writing, or holds frames that come before queue
+	queue            []byte
+	spare            []byte
+	snaps            int           // number of snapshots in queue
+	fault            Link          // simulated fault
+	lost             bool          // the fault has dropped frames on conn
+	wakeSender       chan struct{} // wakes sendLoop
 }
 
 func newLink(n *Node, peer uint64, addrs []string) *link {
@@ -85,10 +85,10 @@ func (l *link) run() {
 	for try := 0; l.ctx.Err() == nil; try++ {
 		l.waitUntilHealed()
 		nc, err := l.dial(try)
-		l.noteRefused(err)
+		l.recordRefused(err)
 		if err != nil {
-			if wait = min(2*wait, maxRedialPause); errors.Is(err, errRefused) {
-				wait = refusedRedialPause
+			if wait = min(2*wait, maxRedialPause); errors.Is(err, errRejected) {
+				wait = rejectedRedialPause
 			}
 			l.pause(wait)
 			continue
@@ -105,7 +105,7 @@ func (l *link) run() {
 
 // recordRefused records whether a dial was refused. On a change it wakes the Raft loop, which checks whether
 // the leader has died.
-func (l *link) noteRefused(err error) {
+func (l *link) recordRefused(err error) {
 	if dead := tcp.IsRefused(err); dead != l.refused.Swap(dead) {
 		wake(l.n.wakeLoop)
 	}
@@ -154,17 +154,17 @@ func (l *link) handshake(nc net.Conn) error {
 			n.fail(ErrNotFirst)
 			return ErrNotFirst
 		}
-		n.noteRemoved(g.version)
-		return fmt.Errorf("%w: this server is not a member of the ensemble", errRefused)
+		n.recordRemoval(g.version)
+		return fmt.Errorf("%w: this server is not a member of the ensemble", errRejected)
 	case verdictLostData:
 		return n.handleLostDataVerdict(l.peer, g)
 	}
 	m := n.members.Load().member(l.peer)
-	if err := n.knownPeers.record(m, g.number); err != nil {
+	if err := n.knownPeers.record(m, g.dataID); err != nil {
 		if errors.Is(err, ErrLostData) && g.version == 0 {
 			n.markEmptied(l, m)
 		}
-		return fmt.Errorf("%w: %w", errRefused, err)
+		return fmt.Errorf("%w: %w", errRejected, err)
 	}
 	l.emptiedSince.Store(0)
 	return nil
@@ -277,7 +277,7 @@ func (l *link) flush() {
 // finishWrite lets the next writer continue and keeps the buffer for reuse. The caller holds the lock.
 func (l *link) finishWrite(b []byte) {
 	l.busy = false
-	if cap(b) <= keepQueue {
+	if cap(b) <= maxReusedBuffer {
 		l.spare = b[:0]
 	}
 	if len(l.queue) > 0 {
@@ -295,7 +295,7 @@ func (l *link) deliver(nc net.Conn, p delayedFrames) bool {
 	}
 	if p.snaps > 0 {
 		l.n.mu.Lock()
-		l.n.sent = append(l.n.sent, l.peer)
+		l.n.snapshotSentTo = append(l.n.snapshotSentTo, l.peer)
 		l.n.mu.Unlock()
 		wake(l.n.wakeLoop)
 	}

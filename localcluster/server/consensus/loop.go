@@ -26,7 +26,7 @@ func (n *Node) loop() {
 			return
 		case <-tick.C:
 		case <-eager.C:
-			if n.hadLeader || time.Since(n.started) > earlyElectionTime {
+			if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
 				eager.Stop()
 			}
 			n.campaignEarly()
@@ -43,7 +43,7 @@ func (n *Node) loop() {
 			for range ticks {
 				n.ticks.Add(1)
 				n.tick()
-				n.moveMembers()
+				n.reconcileMembers()
 				n.log.trimAtRest(n.applied)
 			}
 			n.updateStatus()
@@ -108,14 +108,14 @@ func (n *Node) takeInputs() bool {
 	batches := n.batches
 	broken := n.broken
 	connected := n.connected
-	sent := n.sent
+	sent := n.snapshotSentTo
 	snap := n.snapshot
 	to := n.transfer
 	n.inbox = nil
 	n.batches = nil
 	n.broken = nil
 	n.connected = nil
-	n.sent = nil
+	n.snapshotSentTo = nil
 	n.snapshot = nil
 	n.transfer = 0
 	if k := len(batches); k > 0 {
@@ -123,7 +123,7 @@ func (n *Node) takeInputs() bool {
 	}
 	n.mu.Unlock()
 	for _, m := range inbox {
-		if ofLeader(m) {
+		if isLeaderMessage(m) {
 			n.leaderHeardAt = n.ticks.Load()
 		}
 		_ = n.rn.Step(m) // an error only means that the message is stale
@@ -147,7 +147,7 @@ func (n *Node) takeInputs() bool {
 		n.flushLinks()
 	}
 	if snap != nil {
-		n.takeSnapshot(snap)
+		n.handleSnapshotResult(snap)
 	}
 	lost := false
 	for _, b := range batches {
@@ -243,12 +243,12 @@ func (n *Node) apply(m *pb.Message) {
 	var e Entry
 	size := int64(0)
 	for _, x := range m.Entries {
-		n.applied, n.appTerm = x.GetIndex(), x.GetTerm()
+		n.applied, n.appliedTerm = x.GetIndex(), x.GetTerm()
 		size += int64(len(x.Data)) + 32
 		if x.GetType() == pb.EntryNormal {
 			e.Index, e.Term = x.GetIndex(), x.GetTerm()
 			decode(x.Data, &e)
-			n.countSnap += uint64(len(e.Payloads))
+			n.proposalsSinceSnapshot += uint64(len(e.Payloads))
 			n.cfg.Machine.Apply(e)
 		}
 		if x.GetType() == pb.EntryConfChangeV2 {
@@ -262,7 +262,7 @@ func (n *Node) apply(m *pb.Message) {
 		_ = n.rn.Step(r) // must precede trim, because the library may still read these entries
 	}
 	n.log.trim(n.applied, size)
-	n.sinceSnap += size
+	n.bytesSinceSnapshot += size
 	if !n.snapshotUnderWay && n.snapshotDue() {
 		n.makeSnapshot()
 	}
@@ -272,7 +272,7 @@ func (n *Node) apply(m *pb.Message) {
 // last snapshot, so that snapshots cost a constant share of the writes, and a restart reads at most twice the
 // state.
 func (n *Node) snapshotDue() bool {
-	return n.sinceSnap > max(n.cfg.SnapshotBytes, n.snapSize) || (n.cfg.SnapshotCount > 0 && n.countSnap > n.cfg.SnapshotCount)
+	return n.bytesSinceSnapshot > max(n.cfg.SnapshotBytes, n.snapSize) || (n.cfg.SnapshotCount > 0 && n.proposalsSinceSnapshot > n.cfg.SnapshotCount)
 }
 
 // restore replaces the machine's state by a snapshot from the leader. The snapshot is committed, so it does not
@@ -293,8 +293,8 @@ func (n *Node) restore(m *pb.Message) bool {
 	}
 	n.log.conf = meta.GetConfState()
 	n.setMembers(ms)
-	n.applied, n.appTerm = meta.GetIndex(), meta.GetTerm()
-	n.sinceSnap, n.countSnap = 0, 0
+	n.applied, n.appliedTerm = meta.GetIndex(), meta.GetTerm()
+	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
 	return true
 }
 
@@ -323,7 +323,7 @@ func (n *Node) appender() {
 			}
 			for _, m := range ms {
 				for _, r := range m.Responses {
-					if !n.repeatsAck(r) {
+					if !n.isDuplicateAck(r) {
 						n.transmit(r)
 					}
 				}
@@ -336,7 +336,7 @@ func (n *Node) appender() {
 // isDuplicateAck reports whether r repeats the previous acknowledgement within the same tick and on the same
 // connection. The library makes a follower acknowledge its log again for every new commit index. Skipping
 // duplicates is safe, because a lost acknowledgement is sent again after the next heartbeat or reconnect.
-func (n *Node) repeatsAck(r *pb.Message) bool {
+func (n *Node) isDuplicateAck(r *pb.Message) bool {
 	if r.GetType() != pb.MsgAppResp || r.GetReject() || r.GetTo() == n.cfg.ID {
 		return false
 	}

@@ -50,7 +50,7 @@ func HasMet(dir string, id uint64) bool {
 	}
 	defer f.Close()
 	known, _ := readKnownPeers(f) // lines read before an error are still valid
-	return known[id].number != 0
+	return known[id].dataID != 0
 }
 
 // handleLostDataVerdict handles a peer's report that this node's data ID has changed. It stops the node,
@@ -63,9 +63,9 @@ func (n *Node) handleLostDataVerdict(peer uint64, answer peerAnswer) error {
 		n.markReturning()
 	}
 	m := n.members.Load()
-	had := n.knownPeers.dataNumber(m.member(peer))
-	if n.lastAtStart == 0 || answer.version < m.version || (had != 0 && had != answer.number) {
-		return fmt.Errorf("%w: %w", errRefused, err)
+	knownDataID := n.knownPeers.dataIDOf(m.member(peer))
+	if n.lastAtStart == 0 || answer.version < m.version || (knownDataID != 0 && knownDataID != answer.dataID) {
+		return fmt.Errorf("%w: %w", errRejected, err)
 	}
 	n.fail(err)
 	return err
@@ -87,12 +87,12 @@ func (n *Node) markReturning() {
 // rejectsBootstrapVote reports whether m is a vote request that must be ignored because this node has lost
 // its data and the candidate has none either. Together they would bootstrap a second, empty ensemble. A
 // joining node that has never lost data may take part in a bootstrap.
-func (n *Node) refusesToFound(m *pb.Message) bool {
+func (n *Node) rejectsBootstrapVote(m *pb.Message) bool {
 	asksForVote := m.GetType() == pb.MsgPreVote || m.GetType() == pb.MsgVote
 	if !asksForVote || m.GetIndex() > 1 || !n.returning.Load() || n.members.Load().version != 0 {
 		return false
 	}
-	if !n.refusedFounder.Swap(true) {
+	if !n.loggedBootstrapVote.Swap(true) {
 		n.cfg.logf("server %d has no data either, and gets no vote: the two would serve a new, empty tree beside the one that another server has", m.GetFrom())
 	}
 	return true
@@ -101,11 +101,11 @@ func (n *Node) refusesToFound(m *pb.Message) bool {
 // markEmptied records that a member has lost its data and is waiting to rejoin with no state. A member with
 // log entries is never readmitted, because the entries may belong to another ensemble.
 func (n *Node) markEmptied(l *link, m *member) {
-	if l.emptiedSince.Swap(m.since) == m.since {
+	if l.emptiedSince.Swap(m.addedIndex) == m.addedIndex {
 		return
 	}
 	voters, intact := 0, 0
-	for _, p := range n.members.Load().now {
+	for _, p := range n.members.Load().current {
 		if p.Observer {
 			continue
 		}
@@ -120,13 +120,13 @@ func (n *Node) markEmptied(l *link, m *member) {
 
 func (n *Node) isEmptied(m member) bool {
 	l := n.link(m.ID)
-	return l != nil && l.emptiedSince.Load() == m.since
+	return l != nil && l.emptiedSince.Load() == m.addedIndex
 }
 
 // removeEmptied proposes removing a member that is waiting to rejoin without data, and reports whether such a
 // removal is pending.
 func (n *Node) removeEmptied(m *membership) bool {
-	i := slices.IndexFunc(m.now, n.isEmptied)
+	i := slices.IndexFunc(m.current, n.isEmptied)
 	if i < 0 || len(n.cfg.Machine.Target()) == 0 { // without a target nothing would add it again
 		return false
 	}
@@ -134,7 +134,7 @@ func (n *Node) removeEmptied(m *membership) bool {
 		n.retryChangeIn--
 		return true
 	}
-	n.cfg.logf("server %d has lost its data: it is removed, and joins again", m.now[i].ID)
-	n.change(m, peers(slices.Delete(slices.Clone(m.now), i, i+1)))
+	n.cfg.logf("server %d has lost its data: it is removed, and joins again", m.current[i].ID)
+	n.proposeMembers(m, peers(slices.Delete(slices.Clone(m.current), i, i+1)))
 	return true
 }

@@ -60,13 +60,13 @@ func (n *Node) startLink(id uint64, addrs []string) *link {
 
 // setPeer updates the peer's addresses and nonMemberVersion. A peer that becomes a member must repeat the
 // handshake.
-func (l *link) setPeer(addrs []string, guest uint64) {
+func (l *link) setPeer(addrs []string, nonMemberVersion uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.nonMember != 0 && guest == 0 && l.conn != nil {
+	if l.nonMemberVersion != 0 && nonMemberVersion == 0 && l.conn != nil {
 		_ = l.conn.Close() // makes sendLoop return
 	}
-	l.addrs, l.nonMember = addrs, guest
+	l.addrs, l.nonMemberVersion = addrs, nonMemberVersion
 }
 
 // isNonMember reports whether the peer is missing from this node's membership but has reported a membership
@@ -74,13 +74,13 @@ func (l *link) setPeer(addrs []string, guest uint64) {
 func (l *link) isNonMember(version uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.nonMember > version
+	return l.nonMemberVersion > version
 }
 
 // identity returns this node's handshake identity.
 func (n *Node) identity() identity {
 	m := n.members.Load()
-	me := identity{id: n.cfg.ID, number: n.disk.number, version: m.version}
+	me := identity{id: n.cfg.ID, dataID: n.disk.dataID, version: m.version}
 	if p := m.member(n.cfg.ID); p != nil {
 		me.addr = p.Addr
 	}
@@ -94,10 +94,10 @@ func (n *Node) admit(in *inbound) (bool, error) {
 	m := n.members.Load()
 	p := m.member(in.id)
 	verdict := verdictPeer
-	switch had := n.knownPeers.dataNumber(p); {
-	case p == nil && in.version <= m.version, p != nil && p.left && had != 0 && had != in.number:
+	switch knownDataID := n.knownPeers.dataIDOf(p); {
+	case p == nil && in.version <= m.version, p != nil && p.left && knownDataID != 0 && knownDataID != in.dataID:
 		verdict = verdictNoMember
-	case p != nil && had != 0 && had != in.number:
+	case p != nil && knownDataID != 0 && knownDataID != in.dataID:
 		verdict = verdictLostData
 	}
 	if err := in.answer(n.cfg.Secret, n.identity(), verdict); err != nil {
@@ -116,7 +116,7 @@ func (n *Node) admit(in *inbound) (bool, error) {
 		n.linkNonMember(in)
 		return true, nil
 	}
-	if err := n.knownPeers.record(p, in.number); err != nil {
+	if err := n.knownPeers.record(p, in.dataID); err != nil {
 		return false, fmt.Errorf("cannot be noted: %w", err)
 	}
 	return true, nil
@@ -145,7 +145,7 @@ func (n *Node) linkNonMember(in *inbound) {
 }
 
 // recordRemoval records that a peer has reported a membership version that excludes this node.
-func (n *Node) noteRemoved(version uint64) {
+func (n *Node) recordRemoval(version uint64) {
 	for {
 		old := n.removedIn.Load()
 		if version <= old || n.removedIn.CompareAndSwap(old, version) {
@@ -166,10 +166,10 @@ func (n *Node) isUnused() bool {
 // has no leader and starts no election. A removed server normally keeps receiving the log until it is
 // stopped. If it restarts before the leader notices, it learns from its own log that it must wait to be
 // added.
-func (n *Node) isRemoved() bool { return n.leftBeforeStart || n.toldRemoved() }
+func (n *Node) isRemoved() bool { return n.leftBeforeStart || n.removalReported() }
 
 // removalReported reports whether a peer has reported a removal that this node has not applied.
-func (n *Node) toldRemoved() bool { return n.removedIn.Load() > n.members.Load().version }
+func (n *Node) removalReported() bool { return n.removedIn.Load() > n.members.Load().version }
 
 // tick advances the Raft clock, unless a peer has reported that this node was removed, in which case
 // campaigning would be futile. Peers that have not applied the removal may still need this node's vote, but
@@ -177,7 +177,7 @@ func (n *Node) toldRemoved() bool { return n.removedIn.Load() > n.members.Load()
 // explicitly.
 func (n *Node) tick() {
 	switch {
-	case !n.toldRemoved():
+	case !n.removalReported():
 		n.rn.Tick()
 	case !n.leaderReachable(n.rn.BasicStatus().Lead):
 		_ = n.rn.ForgetLeader() // it fails if there is no leader

@@ -12,7 +12,7 @@ import (
 // member is a peer with its state in the replicated membership.
 type member struct {
 	Peer
-	since uint64 // index of the entry that added it; 1 for initial members
+	addedIndex uint64 // index of the entry that added it; 1 for initial members
 
 	// left is set for a server that was removed but is still running. It keeps its clients and receives the
 	// log like an observer, so Observer is also set.
@@ -22,7 +22,7 @@ type member struct {
 // membership lists the servers that receive the log, as of one entry.
 type membership struct {
 	version uint64   // index of that entry; 0 on a node that has received none
-	now     []member // ordered by id
+	current []member // ordered by id
 	next    []member // the incoming members during joint consensus, which needs a quorum of both lists; otherwise nil
 }
 
@@ -32,7 +32,7 @@ const maxMembers = 1 << 10
 // all returns the union of the current and incoming members.
 func (m *membership) all() []member {
 	all := slices.Clone(m.next)
-	for _, p := range m.now {
+	for _, p := range m.current {
 		if find(m.next, p.ID) == nil {
 			all = append(all, p)
 		}
@@ -53,23 +53,23 @@ func (m *membership) member(id uint64) *member {
 	if p := find(m.next, id); p != nil {
 		return p
 	}
-	return find(m.now, id)
+	return find(m.current, id)
 }
 
-// noMember is the role of a node that is not in the membership.
-const noMember = "none"
+// roleNone is the role of a node that is not in the membership.
+const roleNone = "none"
 
 // role returns the role of server id. For a voting member, it returns voterRole.
-func (m *membership) role(id uint64, voter string) string {
+func (m *membership) role(id uint64, voterRole string) string {
 	switch p := m.member(id); {
 	case p == nil:
-		return noMember
+		return roleNone
 	case p.left:
 		return "follower" // as Apache ZooKeeper calls it
 	case p.Observer:
 		return "observer"
 	}
-	return voter
+	return voterRole
 }
 
 // peers returns the members without those that have left.
@@ -101,9 +101,9 @@ func sorted(ms []member) []member {
 // members get index.
 func setAddedIndex(ms, old []member, index uint64) []member {
 	for i := range ms {
-		ms[i].since = index
+		ms[i].addedIndex = index
 		if o := find(old, ms[i].ID); o != nil {
-			ms[i].since = o.since
+			ms[i].addedIndex = o.addedIndex
 		}
 	}
 	return ms
@@ -118,14 +118,14 @@ const (
 
 func (m *membership) append(b []byte) []byte {
 	b = appendUints(b, m.version)
-	b = appendMembers(b, m.now)
+	b = appendMembers(b, m.current)
 	return appendMembers(b, m.next)
 }
 
 func appendMembers(b []byte, ms []member) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(ms)))
 	for _, m := range ms {
-		b = appendUints(b, m.ID, m.since)
+		b = appendUints(b, m.ID, m.addedIndex)
 		role := roleVoter
 		switch {
 		case m.left:
@@ -143,7 +143,7 @@ func appendMembers(b []byte, ms []member) []byte {
 
 // membership decodes the output of [membership.append].
 func (r *reader) membership() *membership {
-	return &membership{version: r.uint(), now: r.members(), next: r.members()}
+	return &membership{version: r.uint(), current: r.members(), next: r.members()}
 }
 
 func (r *reader) members() []member {
@@ -153,18 +153,18 @@ func (r *reader) members() []member {
 	}
 	n := binary.LittleEndian.Uint32(b)
 	if n > maxMembers {
-		r.short = true
+		r.truncated = true
 		return nil
 	}
 	var ms []member
 	for range n {
-		m := member{Peer: Peer{ID: r.uint()}, since: r.uint()}
+		m := member{Peer: Peer{ID: r.uint()}, addedIndex: r.uint()}
 		role := r.byte()
 		m.Observer, m.left = role != roleVoter, role == roleLeft
 		m.Addr = string(r.bytes())
 		m.Election = string(r.bytes())
 		m.Client = string(r.bytes())
-		if r.short {
+		if r.truncated {
 			return nil
 		}
 		ms = append(ms, m)
@@ -176,7 +176,7 @@ func (r *reader) members() []member {
 func splitState(data []byte) (*membership, []byte, error) {
 	r := reader{b: data}
 	m := r.membership()
-	if r.short {
+	if r.truncated {
 		return nil, nil, fmt.Errorf("the snapshot has no members")
 	}
 	return m, r.b, nil
@@ -186,7 +186,7 @@ func splitState(data []byte) (*membership, []byte, error) {
 // consensus.
 func (m *membership) confState() *pb.ConfState {
 	conf := &pb.ConfState{}
-	for _, p := range m.now {
+	for _, p := range m.current {
 		if p.Observer {
 			conf.Learners = append(conf.Learners, p.ID)
 		} else {
@@ -198,11 +198,11 @@ func (m *membership) confState() *pb.ConfState {
 
 // Members returns the members as of the last entry that this node has applied. The list is empty on a node that
 // waits to be added.
-func (n *Node) Members() []Peer { return peers(n.members.Load().now) }
+func (n *Node) Members() []Peer { return peers(n.members.Load().current) }
 
 // setMembers replaces the membership and adjusts the links.
 func (n *Node) setMembers(m *membership) {
-	me, was := m.member(n.cfg.ID), find(m.now, n.cfg.ID)
+	me, was := m.member(n.cfg.ID), find(m.current, n.cfg.ID)
 	votes := was != nil && !was.Observer // an outgoing voter keeps its vote until joint consensus completes
 	n.leftBeforeStart = me != nil && me.left && !votes && (n.leftBeforeStart || m.version <= n.lastAtStart)
 	n.members.Store(m)
@@ -216,13 +216,13 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 		return fmt.Errorf("entry %d: %w", x.GetIndex(), err)
 	}
 	old := n.members.Load()
-	m := &membership{version: x.GetIndex(), now: old.now}
+	m := &membership{version: x.GetIndex(), current: old.current}
 	if len(cc.Changes) == 0 {
-		m.now = old.next
+		m.current = old.next
 	}
 	r := reader{b: cc.Context}
-	want := setAddedIndex(r.members(), old.now, x.GetIndex())
-	if r.short {
+	want := setAddedIndex(r.members(), old.current, x.GetIndex())
+	if r.truncated {
 		if len(cc.Changes) > 0 {
 			return fmt.Errorf("entry %d: cannot read the members", x.GetIndex())
 		}
@@ -233,7 +233,7 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	case len(n.log.conf.VotersOutgoing) > 0:
 		m.next = want
 	default:
-		m.now = want
+		m.current = want
 	}
 	n.retryChangeIn = 0
 	if m.next != nil {
@@ -241,15 +241,15 @@ func (n *Node) applyMembers(x *pb.Entry) error {
 	}
 	n.setMembers(m)
 	if m.next == nil { // notify the machine before updateStatus tells a removed node that it has no leader
-		n.cfg.logf("members as of entry %d: %v", m.version, ids(m.now))
-		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, peers(m.now))
+		n.cfg.logf("members as of entry %d: %v", m.version, describeMembers(m.current))
+		n.cfg.Machine.Members(Entry{Index: x.GetIndex(), Term: x.GetTerm()}, peers(m.current))
 	}
 	n.updateStatus()
 	return nil
 }
 
 // describeMembers formats members for a log message.
-func ids(ms []member) []string {
+func describeMembers(ms []member) []string {
 	var s []string
 	for _, m := range ms {
 		switch {

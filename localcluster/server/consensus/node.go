@@ -29,32 +29,32 @@ type Node struct {
 	wakeLoop     chan struct{}
 	wakeAppender chan struct{}
 
-	mu            sync.Mutex
-	inbox         []*pb.Message
-	batches       [][]byte // queued proposals; each batch becomes one log entry
-	lastBatchSize int      // in bytes
-	broken        []uint64 // peers whose link broke since the last takeInputs
-	connected     []uint64 // peers whose link connected since the last takeInputs
-	sent          []uint64 // peers to which a snapshot was sent
-	appends       []*pb.Message
-	transfer      uint64          // target of a requested leadership transfer, or 0
-	statusChanged chan struct{}   // closed when the status changes
-	snapshot      *snapshotResult // result posted by a snapshot goroutine
-	marks         []mark          // new snapshots for the appender to record
+	mu             sync.Mutex
+	inbox          []*pb.Message
+	batches        [][]byte // queued proposals; each batch becomes one log entry
+	lastBatchSize  int      // in bytes
+	broken         []uint64 // peers whose link broke since the last takeInputs
+	connected      []uint64 // peers whose link connected since the last takeInputs
+	snapshotSentTo []uint64 // peers to which a snapshot was sent
+	appends        []*pb.Message
+	transfer       uint64          // target of a requested leadership transfer, or 0
+	statusChanged  chan struct{}   // closed when the status changes
+	snapshot       *snapshotResult // result posted by a snapshot goroutine
+	marks          []snapshotMark  // new snapshots for the appender to record
 
-	ticks           atomic.Int64                    // since the start
-	faults          atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
-	peersMu         sync.Mutex                      // protects inbounds, and changes of links and faults
-	inbounds        map[*inbound]struct{}           // connections that peers have dialled
-	members         atomic.Pointer[membership]
-	knownPeers      *knownPeers
-	futureVoters    futureVoters
-	refusals        socket.Refusals
-	removedIn       atomic.Uint64 // membership version that excludes this node, as reported by a peer
-	returning       atomic.Bool   // this node is rejoining after losing its data
-	refusedFounder  atomic.Bool   // rejectsBootstrapVote has already logged its message
-	lastAtStart     uint64        // index of the last log entry at startup
-	leftBeforeStart bool          // this node was removed before it was started; owned by the loop
+	ticks               atomic.Int64                    // since the start
+	faults              atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
+	peersMu             sync.Mutex                      // protects inbounds, and changes of links and faults
+	inbounds            map[*inbound]struct{}           // connections that peers have dialled
+	members             atomic.Pointer[membership]
+	knownPeers          *knownPeers
+	futureVoters        futureVoters
+	refusals            socket.Refusals
+	removedIn           atomic.Uint64 // membership version that excludes this node, as reported by a peer
+	returning           atomic.Bool   // this node is rejoining after losing its data
+	loggedBootstrapVote atomic.Bool   // rejectsBootstrapVote has already logged its message
+	lastAtStart         uint64        // index of the last log entry at startup
+	leftBeforeStart     bool          // this node was removed before it was started; owned by the loop
 
 	failed  chan struct{}
 	failErr error
@@ -62,23 +62,23 @@ type Node struct {
 
 	acked ack // last acknowledgement sent; owned by the appender
 
-	started          time.Time // start of the early election period; the Raft loop owns this and all following fields
-	campaigns        int       // counts intervals towards the next early election; negative while it waits for votes
-	campaignTerm     uint64    // term at the last early election
-	voteWait         int       // intervals to wait for votes
-	snapshotUnderWay bool      // a snapshot is being written or read
-	snapshotWanted   bool      // a follower needs a snapshot
-	applied          uint64
-	appTerm          uint64
-	sinceSnap        int64                // bytes logged since the last snapshot
-	countSnap        uint64               // proposals since then
-	hadLeader        bool                 // a leader has been known, and its process has not exited
-	leaderDied       bool                 // the last leader's process has exited
-	leaderLostAt     int64                // tick, or -1 while there is a leader
-	leaderHeardAt    int64                // tick of the last message from a leader
-	snapSize         int64                // bytes of the last snapshot made here
-	retryChangeIn    int                  // ticks until a change of members is proposed again
-	newVoters        map[uint64]*newVoter // progress of the new voters that the leader waits for
+	earlyElectionStart     time.Time // start of the early election period; the Raft loop owns this and all following fields
+	campaigns              int       // counts intervals towards the next early election; negative while it waits for votes
+	campaignTerm           uint64    // term at the last early election
+	voteWait               int       // intervals to wait for votes
+	snapshotUnderWay       bool      // a snapshot is being written or read
+	snapshotWanted         bool      // a follower needs a snapshot
+	applied                uint64
+	appliedTerm            uint64
+	bytesSinceSnapshot     int64                // bytes logged since the last snapshot
+	proposalsSinceSnapshot uint64               // proposals since then
+	hadLeader              bool                 // a leader has been known, and its process has not exited
+	leaderDied             bool                 // the last leader's process has exited
+	leaderLostAt           int64                // tick, or -1 while there is a leader
+	leaderHeardAt          int64                // tick of the last message from a leader
+	snapSize               int64                // bytes of the last snapshot made here
+	retryChangeIn          int                  // ticks until a change of members is proposed again
+	newVoters              map[uint64]*newVoter // progress of the new voters that the leader waits for
 }
 
 // ack is an acknowledgement that a follower has sent to the leader.
@@ -122,7 +122,7 @@ func Start(cfg Config) (n *Node, err error) {
 		return nil, errors.Join(err, d.close())
 	}
 	n.disk, n.log = d, st
-	n.applied, n.appTerm = st.start.GetIndex(), st.start.GetTerm()
+	n.applied, n.appliedTerm = st.start.GetIndex(), st.start.GetTerm()
 	n.log.request = n.wantSnapshot
 	n.rn, err = raft.NewRawNode(&raft.Config{
 		ID: cfg.ID, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: st, Applied: n.applied, AsyncStorageWrites: true,
@@ -139,7 +139,7 @@ func Start(cfg Config) (n *Node, err error) {
 	n.lastAtStart, _ = st.LastIndex() // a log in memory never fails
 	n.setMembers(st.members)
 	if n.applied <= 1 {
-		cfg.Machine.Members(Entry{Index: n.applied, Term: n.appTerm}, n.Members())
+		cfg.Machine.Members(Entry{Index: n.applied, Term: n.appliedTerm}, n.Members())
 	}
 	if cfg.Listener != nil {
 		n.wg.Go(n.accept) // runs until the listener is closed
@@ -219,7 +219,7 @@ func (n *Node) Send(to uint64, msg []byte) error {
 // Status returns the state of the node.
 func (n *Node) Status() Status {
 	st := *n.status.Load()
-	for _, m := range n.members.Load().now {
+	for _, m := range n.members.Load().current {
 		if !m.Observer {
 			st.Voters++
 		}

@@ -74,21 +74,21 @@ func (n *Node) receive(nc net.Conn) {
 		if buf = frame; cap(buf) > 1<<20 {
 			buf = nil
 		}
-		lost, over := n.dropsIncoming(in)
-		if over {
+		lost, mustClose := n.dropsIncoming(in)
+		if mustClose {
 			return
 		}
 		if lost {
 			continue
 		}
-		if err := n.frame(in.id, frame); err != nil {
+		if err := n.handleFrame(in.id, frame); err != nil {
 			n.cfg.logf("peer %d: %v", in.id, err)
 			return
 		}
 	}
 }
 
-func (n *Node) frame(from uint64, frame []byte) error {
+func (n *Node) handleFrame(from uint64, frame []byte) error {
 	if len(frame) == 0 {
 		return errors.New("an empty frame")
 	}
@@ -106,10 +106,10 @@ func (n *Node) frame(from uint64, frame []byte) error {
 		if (m.GetFrom() != from && m.GetType() != pb.MsgTransferLeader) || m.GetTo() != n.cfg.ID {
 			return fmt.Errorf("a message from %d to %d on its connection", m.GetFrom(), m.GetTo())
 		}
-		if n.refusesToFound(m) {
+		if n.rejectsBootstrapVote(m) {
 			return nil
 		}
-		if l != nil && ofLeader(m) {
+		if l != nil && isLeaderMessage(m) {
 			l.leads.Store(true)
 		}
 		n.mu.Lock()
@@ -135,7 +135,7 @@ func (n *Node) frame(from uint64, frame []byte) error {
 }
 
 // isLeaderMessage reports whether m has a type that only a leader sends.
-func ofLeader(m *pb.Message) bool {
+func isLeaderMessage(m *pb.Message) bool {
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
 		return true
@@ -158,7 +158,7 @@ func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	}
 	for len(buf) < n {
 		have := len(buf)
-		step := min(n-have, max(cap(buf)-have, have, firstRead))
+		step := min(n-have, max(cap(buf)-have, have, initialReadSize))
 		buf = append(buf, make([]byte, step)...)
 		if _, err := io.ReadFull(r, buf[have:]); err != nil {
 			return nil, err

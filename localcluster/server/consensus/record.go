@@ -13,26 +13,26 @@ import (
 // A write-ahead log record is a sequence of items, each prefixed with one of these type bytes. Integers are
 // little-endian.
 const (
-	itemHard  = 1 // term, vote, commit
-	itemEntry = 2 // index, term, type (1 byte), length of the data (4 bytes), data
-	itemMark  = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
-	itemData  = 4 // the data directory's random ID
+	itemHardState = 1 // term, vote, commit
+	itemEntry     = 2 // index, term, type (1 byte), length of the data (4 bytes), data
+	itemMark      = 3 // index, term, whether earlier entries are invalidated (1 byte), ConfState length (4 bytes), ConfState, members
+	itemDataID    = 4 // the data directory's random ID
 )
 
 // snapshotMark is the log item that records the existence of a snapshot file.
-type mark struct {
+type snapshotMark struct {
 	index, term uint64
 	conf        *pb.ConfState
 	members     *membership
 	replaces    bool // the snapshot came from the leader and invalidates the preceding log
 }
 
-func (m mark) meta() *pb.SnapshotMetadata {
+func (m snapshotMark) meta() *pb.SnapshotMetadata {
 	return &pb.SnapshotMetadata{Index: &m.index, Term: &m.term, ConfState: m.conf}
 }
 
-func appendHard(b []byte, h *pb.HardState) []byte {
-	return appendUints(append(b, itemHard), h.GetTerm(), h.GetVote(), h.GetCommit())
+func appendHardState(b []byte, h *pb.HardState) []byte {
+	return appendUints(append(b, itemHardState), h.GetTerm(), h.GetVote(), h.GetCommit())
 }
 
 func appendEntry(b []byte, e *pb.Entry) []byte {
@@ -42,7 +42,7 @@ func appendEntry(b []byte, e *pb.Entry) []byte {
 	return append(b, e.Data...)
 }
 
-func appendMark(b []byte, m mark) []byte {
+func appendMark(b []byte, m snapshotMark) []byte {
 	b = appendUints(append(b, itemMark), m.index, m.term)
 	replaces := byte(0)
 	if m.replaces {
@@ -65,18 +65,18 @@ func appendUints(b []byte, all ...uint64) []byte {
 
 // replayedLog is the state reconstructed by replaying the write-ahead log.
 type replayedLog struct {
-	number  uint64 // the data directory's random ID
+	dataID  uint64 // the data directory's random ID
 	hard    *pb.HardState
-	marks   []mark
+	marks   []snapshotMark
 	entries []*pb.Entry // the entries after the second newest snapshot
 }
 
 // read replays one record. It does not retain data.
 func (p *replayedLog) read(data []byte) error {
 	r := reader{b: data}
-	for len(r.b) > 0 && !r.short {
+	for len(r.b) > 0 && !r.truncated {
 		switch kind := r.byte(); kind {
-		case itemHard:
+		case itemHardState:
 			term := r.uint()
 			vote := r.uint()
 			commit := r.uint()
@@ -86,26 +86,26 @@ func (p *replayedLog) read(data []byte) error {
 			term := r.uint()
 			typ := pb.EntryType(r.byte())
 			e := &pb.Entry{Index: &index, Term: &term, Type: &typ, Data: r.bytes()}
-			if r.short {
+			if r.truncated {
 				break
 			}
 			if err := p.add(e); err != nil {
 				return err
 			}
 		case itemMark:
-			m := mark{index: r.uint(), term: r.uint(), replaces: r.byte() == 1, conf: new(pb.ConfState)}
+			m := snapshotMark{index: r.uint(), term: r.uint(), replaces: r.byte() == 1, conf: new(pb.ConfState)}
 			err := proto.Unmarshal(r.bytes(), m.conf)
-			if m.members = r.membership(); err != nil || r.short {
+			if m.members = r.membership(); err != nil || r.truncated {
 				return errors.Join(errors.New("cannot read a mark"), err)
 			}
-			p.mark(m)
-		case itemData:
-			p.number = r.uint()
+			p.addMark(m)
+		case itemDataID:
+			p.dataID = r.uint()
 		default:
 			return fmt.Errorf("an item of unknown kind %d", kind)
 		}
 	}
-	if r.short {
+	if r.truncated {
 		return errors.New("an item is incomplete")
 	}
 	return nil
@@ -132,7 +132,7 @@ func (p *replayedLog) add(e *pb.Entry) error {
 
 // addMark records a snapshot. Entries after the previous snapshot are kept, in case the new snapshot is
 // damaged.
-func (p *replayedLog) mark(m mark) {
+func (p *replayedLog) addMark(m snapshotMark) {
 	for _, old := range p.marks {
 		if old.index == m.index {
 			return // each segment starts with a copy of the marks
@@ -157,7 +157,7 @@ func (p *replayedLog) forget(index uint64) {
 }
 
 // storage returns the log for Raft, after the machine has restored the snapshot of m.
-func (p *replayedLog) storage(m mark) (*storage, error) {
+func (p *replayedLog) storage(m snapshotMark) (*storage, error) {
 	p.forget(m.index)
 	last := m.index
 	if n := len(p.entries); n > 0 {
@@ -192,13 +192,13 @@ func (p *replayedLog) storage(m mark) (*storage, error) {
 // reader decodes integers and byte strings from b. If it runs out of input, it sets truncated and returns
 // zero values.
 type reader struct {
-	b     []byte
-	short bool
+	b         []byte
+	truncated bool
 }
 
 func (r *reader) readBytes(n int) []byte {
 	if n > len(r.b) {
-		r.short, r.b = true, nil
+		r.truncated, r.b = true, nil
 		return nil
 	}
 	b := r.b[:n]

@@ -13,11 +13,11 @@ func entryOf(index, term uint64, data string) []byte {
 }
 
 func hardOf(term, vote, commit uint64) []byte {
-	return appendHard(nil, &pb.HardState{Term: &term, Vote: &vote, Commit: &commit})
+	return appendHardState(nil, &pb.HardState{Term: &term, Vote: &vote, Commit: &commit})
 }
 
 func markOf(index, term uint64, replaces bool) []byte {
-	return appendMark(nil, mark{index: index, term: term, replaces: replaces, conf: &pb.ConfState{Voters: []uint64{1, 2, 3}}, members: &membership{version: index}})
+	return appendMark(nil, snapshotMark{index: index, term: term, replaces: replaces, conf: &pb.ConfState{Voters: []uint64{1, 2, 3}}, members: &membership{version: index}})
 }
 
 // TestRecordsAddUpToAState: replaying records gives the expected state.
@@ -75,10 +75,10 @@ func TestRecordsAddUpToAState(t *testing.T) {
 func TestStorageRefusesWhatIsNotThere(t *testing.T) {
 	t.Parallel()
 	conf := &pb.ConfState{Voters: []uint64{1}}
-	at := func(index uint64) mark { return mark{index: index, term: 2, conf: conf} }
+	at := func(index uint64) snapshotMark { return snapshotMark{index: index, term: 2, conf: conf} }
 	for name, c := range map[string]struct {
 		records     [][]byte
-		from        mark
+		from        snapshotMark
 		last, known uint64 // last entry, committed
 		err         string
 	}{

@@ -22,7 +22,7 @@ const (
 // with each new term. Pre-votes prevent disruption by a server that has a stale log or has lost only its own
 // connection to the leader.
 func (n *Node) campaignEarly() {
-	if n.hadLeader || time.Since(n.started) > earlyElectionTime {
+	if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
 		return
 	}
 	if term := n.rn.BasicStatus().GetTerm(); term != n.campaignTerm {
@@ -30,13 +30,13 @@ func (n *Node) campaignEarly() {
 		n.campaigns = -n.voteWait
 	}
 	m := n.members.Load()
-	if me := find(m.now, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
+	if me := find(m.current, n.cfg.ID); me == nil || me.Observer || m.next != nil || n.isRemoved() {
 		return
 	}
 	reach := 1
 	rank := 0
 	voters := 0
-	for _, p := range m.now {
+	for _, p := range m.current {
 		if p.Observer {
 			continue
 		}
@@ -74,7 +74,7 @@ func (n *Node) forgetDeadLeader() bool {
 
 // skipElectionTimeout allows early elections for earlyElectionTime.
 func (n *Node) skipElectionTimeout() {
-	n.started, n.campaignTerm = time.Now(), n.rn.BasicStatus().GetTerm()
+	n.earlyElectionStart, n.campaignTerm = time.Now(), n.rn.BasicStatus().GetTerm()
 	n.campaigns, n.voteWait = 0, 0
 }
 
@@ -96,17 +96,17 @@ func (n *Node) updateStatus() {
 	}
 	st.Role = m.role(n.cfg.ID, st.Role)
 	if n.isRemoved() {
-		st.Role = noMember
+		st.Role = roleNone
 	}
-	st.NoLeader = n.noLeader(st.Leader != 0, st.Role != noMember)
+	st.NoLeader = n.noLeader(st.Leader != 0, st.Role != roleNone)
 	n.publish(st)
 }
 
 // noLeader reports whether the node has been without a leader for longer than an election takes.
-func (n *Node) noLeader(led, member bool) bool {
+func (n *Node) noLeader(hasLeader, member bool) bool {
 	now := n.ticks.Load()
 	switch {
-	case led:
+	case hasLeader:
 		n.leaderLostAt, n.hadLeader = -1, true
 		return false
 	case n.leaderLostAt < 0:
@@ -122,7 +122,7 @@ func (n *Node) noLeader(led, member bool) bool {
 // hearsQuorum reports whether the node has recently heard from enough voters to elect a leader.
 func (n *Node) hearsQuorum() bool {
 	voters, heard := 0, 0
-	for _, p := range n.members.Load().now {
+	for _, p := range n.members.Load().current {
 		if p.Observer {
 			continue
 		}

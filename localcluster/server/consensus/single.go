@@ -19,7 +19,7 @@ import (
 var ErrSecondEnsemble = errors.New("the data is that of a single server, which would serve a tree of its own")
 
 // attemptsBeforeLog is the number of probes after which the node logs that it is waiting for a server.
-const quietTries = 60
+const attemptsBeforeLog = 60
 
 // futureVoters holds the configured voters that are not yet members of a single-member ensemble, by ID.
 type futureVoters map[uint64]*futureVoter
@@ -27,8 +27,8 @@ type futureVoters map[uint64]*futureVoter
 type futureVoter struct {
 	addr string
 
-	mu       sync.Mutex
-	rejected uint64 // the server's data ID when it was last rejected as a non-member, or 0
+	mu             sync.Mutex
+	rejectedDataID uint64 // the server's data ID when it was last rejected as a non-member, or 0
 }
 
 func futureVotersOf(cfg *Config, stored StoredMembers) futureVoters {
@@ -51,7 +51,7 @@ func (n *Node) awaitFutureVoters() {
 	for id, v := range n.futureVoters {
 		wg.Go(func() {
 			for try := 1; n.mayHaveState(id, v.addr); try++ {
-				if try == quietTries {
+				if try == attemptsBeforeLog {
 					n.cfg.logf("waiting for server %d to connect, since it may belong to another ensemble; check this server's address in its configuration", id)
 				}
 				select {
@@ -93,8 +93,8 @@ func (n *Node) checkFutureVoter(in *inbound, m *membership) error {
 		return nil
 	}
 	v.mu.Lock()
-	kept := v.rejected == in.number
-	v.rejected = in.number
+	kept := v.rejectedDataID == in.dataID
+	v.rejectedDataID = in.dataID
 	v.mu.Unlock()
 	if kept || in.version > 1 {
 		return n.failForSecondEnsemble(in.id)

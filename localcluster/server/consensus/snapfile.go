@@ -31,7 +31,7 @@ func (d *disk) snapFile(index uint64) string {
 
 // saveSnapshot writes a snapshot file and returns its size in bytes. The mark must be appended to the log
 // only afterwards.
-func (d *disk) saveSnapshot(m mark, write func(io.Writer) error) (size int64, err error) {
+func (d *disk) saveSnapshot(m snapshotMark, write func(io.Writer) error) (size int64, err error) {
 	err = atomicfile.ReplaceOwned(d.snapFile(m.index), func(f *os.File) error {
 		sum := crc32.New(castagnoli())
 		b := bufio.NewWriterSize(io.MultiWriter(f, sum), 64<<10)
@@ -57,7 +57,7 @@ func (d *disk) saveSnapshot(m mark, write func(io.Writer) error) (size int64, er
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // the library caches it
 
 // loadSnapshot returns the members and the state in the snapshot of m.
-func (d *disk) loadSnapshot(m mark) ([]byte, error) {
+func (d *disk) loadSnapshot(m snapshotMark) ([]byte, error) {
 	name := d.snapFile(m.index)
 	b, err := os.ReadFile(name) // no size limit is needed, because this program wrote the file
 	if err != nil {
@@ -75,7 +75,7 @@ func (d *disk) loadSnapshot(m mark) ([]byte, error) {
 
 // restore restores the machine from the newest intact snapshot and returns its mark. The first mark, at index 0 or
 // 1, is the empty state and has no file.
-func (d *disk) restore(cfg *Config, marks []mark) (mark, error) {
+func (d *disk) restore(cfg *Config, marks []snapshotMark) (snapshotMark, error) {
 	var bad error
 	for _, m := range slices.Backward(marks) {
 		if m.index <= 1 {
@@ -95,7 +95,7 @@ func (d *disk) restore(cfg *Config, marks []mark) (mark, error) {
 		cfg.logf("the snapshot at %d cannot be used: %v", m.index, err)
 		bad = errors.Join(bad, err)
 	}
-	return mark{}, fmt.Errorf("no snapshot can be used: %w", bad)
+	return snapshotMark{}, fmt.Errorf("no snapshot can be used: %w", bad)
 }
 
 // dropSnapshots deletes the snapshot files that are older than the oldest retained mark.

@@ -10,7 +10,7 @@ import (
 
 // snapshotResult is a snapshot that was written to disk or, if data is set, read from disk for a follower.
 type snapshotResult struct {
-	mark
+	snapshotMark
 	data []byte
 	size int64 // file size in bytes, if the snapshot was written
 	err  error
@@ -20,12 +20,12 @@ type snapshotResult struct {
 // appender then adds a mark to the log. The loop calls it between two entries.
 func (n *Node) makeSnapshot() {
 	n.snapshotUnderWay = true
-	n.sinceSnap, n.countSnap = 0, 0
-	m := snapshotResult{mark: mark{index: n.applied, term: n.appTerm, conf: n.log.conf, members: n.members.Load()}}
+	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
+	m := snapshotResult{snapshotMark: snapshotMark{index: n.applied, term: n.appliedTerm, conf: n.log.conf, members: n.members.Load()}}
 	write := n.cfg.Machine.Snapshot()
 	n.wg.Go(func() {
 		began := time.Now()
-		m.size, m.err = n.disk.saveSnapshot(m.mark, func(w io.Writer) error {
+		m.size, m.err = n.disk.saveSnapshot(m.snapshotMark, func(w io.Writer) error {
 			if _, err := w.Write(m.members.append(nil)); err != nil {
 				return err
 			}
@@ -34,22 +34,22 @@ func (n *Node) makeSnapshot() {
 		if onSnapshot := n.cfg.Meter.Snapshots; m.err == nil && onSnapshot != nil {
 			onSnapshot(time.Since(began))
 		}
-		n.leaveSnapshot(&m)
+		n.postSnapshotResult(&m)
 	})
 }
 
 // readSnapshot loads a snapshot for a follower in the background. Snapshots are kept in memory only while a
 // follower needs them.
-func (n *Node) readSnapshot(m mark) {
+func (n *Node) readSnapshot(m snapshotMark) {
 	n.snapshotUnderWay, n.snapshotWanted = true, false
 	n.wg.Go(func() {
 		data, err := n.disk.loadSnapshot(m)
-		n.leaveSnapshot(&snapshotResult{mark: m, data: data, err: err})
+		n.postSnapshotResult(&snapshotResult{snapshotMark: m, data: data, err: err})
 	})
 }
 
 // postSnapshotResult hands a result to the Raft loop.
-func (n *Node) leaveSnapshot(m *snapshotResult) {
+func (n *Node) postSnapshotResult(m *snapshotResult) {
 	n.mu.Lock()
 	n.snapshot = m
 	n.mu.Unlock()
@@ -57,7 +57,7 @@ func (n *Node) leaveSnapshot(m *snapshotResult) {
 }
 
 // handleSnapshotResult processes a finished snapshot read or write. It runs on the Raft loop.
-func (n *Node) takeSnapshot(m *snapshotResult) {
+func (n *Node) handleSnapshotResult(m *snapshotResult) {
 	n.snapshotUnderWay = false
 	switch {
 	case m.err != nil:
@@ -67,11 +67,11 @@ func (n *Node) takeSnapshot(m *snapshotResult) {
 	default:
 		n.snapSize = m.size
 		n.mu.Lock()
-		n.marks = append(n.marks, m.mark)
+		n.marks = append(n.marks, m.snapshotMark)
 		n.mu.Unlock()
 		wake(n.wakeAppender)
 		if n.snapshotWanted {
-			n.readSnapshot(m.mark)
+			n.readSnapshot(m.snapshotMark)
 		}
 	}
 }

@@ -29,9 +29,9 @@ func (st *storage) storedMembers() StoredMembers {
 			continue
 		}
 		r := reader{b: change.Context}
-		if ms := r.members(); !r.short {
+		if ms := r.members(); !r.truncated {
 			return StoredMembers{peers(ms), true}
 		}
 	}
-	return StoredMembers{peers(st.members.now), st.members.version > 1}
+	return StoredMembers{peers(st.members.current), st.members.version > 1}
 }

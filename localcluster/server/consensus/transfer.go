@@ -14,7 +14,7 @@ var ErrTransfer = errors.New("leadership was not transferred")
 // server does not become the leader, or the error of ctx.
 func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 	m := n.members.Load()
-	if p := find(m.now, to); p == nil || p.Observer {
+	if p := find(m.current, to); p == nil || p.Observer {
 		return fmt.Errorf("%w: server %d has no vote", ErrTransfer, to)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Tick*transferTicks)
@@ -72,13 +72,13 @@ func (n *Node) startTransfer(to uint64) {
 func (n *Node) await(ctx context.Context, ok func(Status) bool) error {
 	for {
 		n.mu.Lock()
-		turn := n.statusChanged
+		changed := n.statusChanged
 		n.mu.Unlock()
 		if ok(*n.status.Load()) {
 			return nil
 		}
 		select {
-		case <-turn:
+		case <-changed:
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-n.ctx.Done():

@@ -22,11 +22,11 @@ type Clock struct {
 }
 
 type entry struct {
-	id       int64
-	timeout  time.Duration
-	deadline time.Time // when it expires
-	queued   time.Time // sort key in the heap, never later than deadline
-	place    int       // -1 after Expired has returned the session
+	id        int64
+	timeout   time.Duration
+	deadline  time.Time // when it expires
+	queued    time.Time // sort key in the heap, never later than deadline
+	heapIndex int       // -1 after Expired has returned the session
 }
 
 // NewClock returns a clock without sessions.
@@ -51,7 +51,7 @@ func (c *Clock) Touch(id int64, now time.Time) {
 	if d := now.Add(e.timeout); d.After(e.deadline) {
 		e.deadline = d
 	}
-	if e.place < 0 {
+	if e.heapIndex < 0 {
 		e.queued = e.deadline
 		heap.Push(&c.due, e)
 	}
@@ -64,8 +64,8 @@ func (c *Clock) Remove(id int64) {
 		return
 	}
 	delete(c.byID, id)
-	if e.place >= 0 {
-		heap.Remove(&c.due, e.place)
+	if e.heapIndex >= 0 {
+		heap.Remove(&c.due, e.heapIndex)
 	}
 }
 
@@ -110,12 +110,12 @@ func (q queue) Len() int           { return len(q) }
 func (q queue) Less(i, j int) bool { return q[i].queued.Before(q[j].queued) }
 func (q queue) Swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
-	q[i].place, q[j].place = i, j
+	q[i].heapIndex, q[j].heapIndex = i, j
 }
 
 func (q *queue) Push(x any) {
 	e := x.(*entry)
-	e.place = len(*q)
+	e.heapIndex = len(*q)
 	*q = append(*q, e)
 }
 
@@ -124,6 +124,6 @@ func (q *queue) Pop() any {
 	e := old[len(old)-1]
 	old[len(old)-1] = nil
 	*q = old[:len(old)-1]
-	e.place = -1
+	e.heapIndex = -1
 	return e
 }

@@ -40,7 +40,7 @@ func Reader(nc net.Conn) io.Reader {
 		return nc
 	}
 	r := &reader{rc: rc}
-	r.try = r.once
+	r.try = r.tryRead
 	return r
 }
 
@@ -75,7 +75,7 @@ func (r *reader) Read(b []byte) (int, error) {
 
 // tryRead performs one non-blocking read. If no data is available it returns false, and the runtime calls it
 // again when the socket becomes readable.
-func (r *reader) once(fd uintptr) bool {
+func (r *reader) tryRead(fd uintptr) bool {
 	for {
 		r.n, r.err = read(fd, r.buf)
 		if !errors.Is(r.err, syscall.EINTR) {

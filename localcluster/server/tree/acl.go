@@ -21,7 +21,7 @@ const (
 )
 
 // aclTable interns ACLs with reference counting, because most znodes share a handful of ACLs.
-type acls struct {
+type aclTable struct {
 	ids  map[string]int32 // index into all, keyed by the encoded ACL
 	all  []*Guard
 	free []int32 // unused indices of all
@@ -33,16 +33,16 @@ type Guard struct {
 	list   []wire.ACL
 	raw    string
 	anyone wire.Perm // permissions granted to world:anyone
-	users  int       // reference count; see acquire, addRef and release
+	refs   int       // reference count; see acquire, addRef and release
 }
 
 // acquire interns an encoded ACL and returns its index, or false if the ACL is invalid. A successful call
 // adds a reference, which release removes.
 //
 // Entries with the "auth" scheme are expanded to the client's identities, which are encoded in who.
-func (a *acls) acquire(raw, who []byte, rules Rules) (int32, bool) {
+func (a *aclTable) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	if id, ok := a.ids[string(raw)]; ok {
-		a.all[id].users++
+		a.all[id].refs++
 		return id, true
 	}
 	d := wire.NewDecoder(raw)
@@ -59,14 +59,14 @@ func (a *acls) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	}
 	key := string(wire.AppendACLs(nil, list))
 	if id, ok := a.ids[key]; ok {
-		a.all[id].users++
+		a.all[id].refs++
 		return id, true
 	}
 	return a.add(key, list), true
 }
 
 // add adds an ACL to the table.
-func (a *acls) add(key string, list []wire.ACL) int32 {
+func (a *aclTable) add(key string, list []wire.ACL) int32 {
 	id := int32(len(a.all))
 	if k := len(a.free); k > 0 {
 		id, a.free = a.free[k-1], a.free[:k-1]
@@ -74,11 +74,11 @@ func (a *acls) add(key string, list []wire.ACL) int32 {
 		a.all = append(a.all, nil)
 	}
 	a.set(id, key, list)
-	a.all[id].users = 1
+	a.all[id].refs = 1
 	return id
 }
 
-func (a *acls) set(id int32, key string, list []wire.ACL) {
+func (a *aclTable) set(id int32, key string, list []wire.ACL) {
 	e := &Guard{list: list, raw: key}
 	for _, x := range list {
 		if x.Scheme == "world" {
@@ -92,16 +92,16 @@ func (a *acls) set(id int32, key string, list []wire.ACL) {
 }
 
 // addRef adds a reference.
-func (a *acls) addRef(id int32) { a.all[id].users++ }
+func (a *aclTable) addRef(id int32) { a.all[id].refs++ }
 
 // String returns the list for messages.
 func (e *Guard) String() string { return fmt.Sprint(e.list) }
 
 // release removes a reference.
-func (a *acls) release(id int32) {
+func (a *aclTable) release(id int32) {
 	e := a.all[id]
-	e.users--
-	if e.users > 0 {
+	e.refs--
+	if e.refs > 0 {
 		return
 	}
 	delete(a.ids, e.raw)
@@ -115,10 +115,10 @@ func (t *Tree) ACL(n *Node) []wire.ACL { return t.acls.all[n.acl].list }
 // Allowed reports whether a client has at least one of the permissions in perm on n. The who argument
 // contains the client's encoded [wire.Identities].
 func (t *Tree) Allowed(n *Node, perm wire.Perm, who []byte) bool {
-	return t.guard(n).Permits(perm, who)
+	return t.aclOf(n).Permits(perm, who)
 }
 
-func (t *Tree) guard(n *Node) *Guard { return t.acls.all[n.acl] }
+func (t *Tree) aclOf(n *Node) *Guard { return t.acls.all[n.acl] }
 
 // Permits is [Tree.Allowed] for znodes with this ACL.
 func (e *Guard) Permits(perm wire.Perm, who []byte) bool {

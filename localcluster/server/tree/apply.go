@@ -56,7 +56,7 @@ type Change struct {
 func (t *Tree) Apply(txn *Txn, res *Result) {
 	*res = Result{Zxid: t.zxid, Multi: res.Multi[:0], Changes: res.Changes[:0]}
 	if t.zxid == 0 {
-		t.dateMembers(txn.Time)
+		t.initConfigMtime(txn.Time)
 	}
 	switch {
 	case txn.Op == wire.OpCreateSession:
@@ -72,7 +72,7 @@ func (t *Tree) Apply(txn *Txn, res *Result) {
 		t.collect(txn, res)
 		return
 	case txn.Op == wire.OpReconfig && txn.Conn == 0:
-		t.giveUp(txn, res)
+		t.abortReconfig(txn, res)
 		return
 	}
 	s := t.sessions[txn.Session]
@@ -128,7 +128,7 @@ func (t *Tree) applyOne(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out 
 	case wire.OpSetData:
 		return t.setData(txn, d, res, out)
 	case wire.OpSetACL:
-		if t.multi {
+		if t.inMulti {
 			break // not allowed in a multi
 		}
 		return t.setACL(txn, d, out)
@@ -141,7 +141,7 @@ func (t *Tree) applyOne(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out 
 // applyMulti applies a list of operations atomically. If one fails, its result holds the error code, earlier
 // results hold CodeOK, and later results hold CodeRuntimeInconsistency. The reply header reports no error.
 func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
-	t.multi = true
+	t.inMulti = true
 	defer t.endMulti()
 	failed := wire.CodeOK
 	at := 0
@@ -162,7 +162,7 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 			if failed = t.applyOne(txn, op, d, res, &out); failed == wire.CodeOK {
 				at++
 			}
-		} else if !skip(op, d) {
+		} else if !skipOp(op, d) {
 			failed = wire.CodeMarshallingError
 		}
 		if failed == wire.CodeMarshallingError || failed == wire.CodeUnimplemented {
@@ -193,7 +193,7 @@ func (t *Tree) applyMulti(txn *Txn, d *wire.Decoder, res *Result) {
 }
 
 // skipOp consumes an operation without applying it, and reports whether it is well formed.
-func skip(op wire.Op, d *wire.Decoder) bool {
+func skipOp(op wire.Op, d *wire.Decoder) bool {
 	switch op {
 	case wire.OpCreate, wire.OpCreate2, wire.OpCreateContainer:
 		var r wire.CreateRequest
@@ -221,21 +221,21 @@ func (t *Tree) rollBack(res *Result) {
 	for i := len(t.undo) - 1; i >= 0; i-- {
 		t.undo[i]()
 	}
-	t.undo, t.dropped = t.undo[:0], t.dropped[:0]
+	t.undo, t.aclsToRelease = t.undo[:0], t.aclsToRelease[:0]
 	res.Changes = res.Changes[:0]
 }
 
 // endMulti discards the undo state of a multi and releases the ACLs of the znodes that it deleted.
 func (t *Tree) endMulti() {
-	for _, acl := range t.dropped {
+	for _, acl := range t.aclsToRelease {
 		t.acls.release(acl)
 	}
 	clear(t.undo)
 	clear(t.quotaUpdates)
-	t.multi = false
+	t.inMulti = false
 	t.undo = t.undo[:0]
 	t.quotaUpdates = t.quotaUpdates[:0]
-	t.dropped = t.dropped[:0]
+	t.aclsToRelease = t.aclsToRelease[:0]
 }
 
 // createSession opens a session with the ID and password chosen by the proposing server. It is idempotent.

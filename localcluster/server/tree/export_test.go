@@ -42,8 +42,8 @@ func (t *Tree) Sound() error {
 			}
 			continue
 		}
-		if a.users != users[int32(id)] {
-			return fmt.Errorf("ACL %d has %d users, not %d", id, users[int32(id)], a.users)
+		if a.refs != users[int32(id)] {
+			return fmt.Errorf("ACL %d has %d users, not %d", id, users[int32(id)], a.refs)
 		}
 	}
 	return err

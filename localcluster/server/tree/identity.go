@@ -27,7 +27,7 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 	}
 	for _, a := range list {
 		if a.Scheme != "auth" {
-			if !valid(a, rules) {
+			if !validACLEntry(a, rules) {
 				return nil, false
 			}
 			add(a)
@@ -37,17 +37,17 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 			continue
 		}
 		seen[a] = true
-		proved := false
+		authenticated := false
 		var ids wire.Identities
 		d := wire.NewDecoder(who)
 		ids.Decode(&d)
 		for _, id := range ids {
 			if id.Scheme != "ip" && id.Scheme != superScheme { // ip is not a login, and super is not a valid ACL scheme
-				proved = true
+				authenticated = true
 				add(wire.ACL{Perms: a.Perms, Scheme: id.Scheme, ID: id.ID})
 			}
 		}
-		if !proved {
+		if !authenticated {
 			return nil, false
 		}
 	}
@@ -55,12 +55,12 @@ func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 }
 
 // validACLEntry reports whether an entry has a known scheme and a well-formed ID.
-func valid(a wire.ACL, rules Rules) bool {
+func validACLEntry(a wire.ACL, rules Rules) bool {
 	switch a.Scheme {
 	case "world":
 		return a.ID == "anyone"
 	case "ip":
-		_, ok := network(a.ID)
+		_, ok := parseNetwork(a.ID)
 		return ok
 	case digestScheme: // Java's String.split drops trailing empty fields
 		return strings.Count(strings.TrimRight(a.ID, ":"), ":") == 1
@@ -87,13 +87,13 @@ func matches(a wire.ACL, id wire.Identity) bool {
 	if a.Scheme != "ip" {
 		return a.ID == id.ID
 	}
-	n, ok := network(a.ID)
+	n, ok := parseNetwork(a.ID)
 	addr, err := netip.ParseAddr(id.ID)
 	return ok && err == nil && n.Contains(addr.Unmap())
 }
 
-// network parses an address with an optional prefix length after a slash.
-func network(s string) (netip.Prefix, bool) {
+// parseNetwork parses an address with an optional prefix length after a slash.
+func parseNetwork(s string) (netip.Prefix, bool) {
 	host, length, cut := strings.Cut(s, "/")
 	addr, err := netip.ParseAddr(host)
 	if err != nil || addr.Zone() != "" {

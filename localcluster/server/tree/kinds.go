@@ -22,13 +22,13 @@ func isSession(owner int64) bool { return owner != 0 && !isCollected(owner) }
 
 // ownerForFlags checks the flags of a create request in the order of Apache ZooKeeper, and returns the owner of the znode.
 func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, code wire.Code) {
-	lives, known := parseTTLFlags(flags)
+	isTTL, known := parseTTLFlags(flags)
 	switch {
 	case !known:
 		return 0, wire.CodeBadArguments
-	case lives && txn.Rules&RuleNoTypes != 0:
+	case isTTL && txn.Rules&RuleNoTypes != 0:
 		return 0, wire.CodeUnimplemented
-	case lives && (op != wire.OpCreateTTL || ttl <= 0 || ttl > maxTTL), !lives && op == wire.OpCreateTTL:
+	case isTTL && (op != wire.OpCreateTTL || ttl <= 0 || ttl > maxTTL), !isTTL && op == wire.OpCreateTTL:
 		return 0, wire.CodeBadArguments
 	}
 	// The operation decides the kind of the znode. The flag for a container has no effect in another operation.
@@ -44,18 +44,18 @@ func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, c
 }
 
 // parseTTLFlags reports whether flags request a TTL znode, and whether they are valid.
-func parseTTLFlags(flags int32) (lives, known bool) {
+func parseTTLFlags(flags int32) (isTTL, known bool) {
 	return flags == wire.FlagTTL || flags == wire.FlagTTLSeq, flags >= 0 && flags <= wire.FlagTTLSeq
 }
 
 // multiCreateKind returns the effective opcode of a create within a multi, where the flags also determine the
 // znode type. ok is false for invalid flags, which make the rest of the multi undecodable.
 func multiCreateKind(op wire.Op, flags int32) (as wire.Op, ok bool) {
-	lives, known := parseTTLFlags(flags)
+	isTTL, known := parseTTLFlags(flags)
 	switch {
-	case op != wire.OpCreateTTL && (lives || !known):
+	case op != wire.OpCreateTTL && (isTTL || !known):
 		return op, false
-	case op == wire.OpCreateTTL && lives:
+	case op == wire.OpCreateTTL && isTTL:
 		return op, true
 	case flags == wire.FlagContainer:
 		return wire.OpCreateContainer, true
@@ -110,6 +110,6 @@ func (t *Tree) collect(txn *Txn, res *Result) {
 		res.Code = wire.CodeNotEmpty
 	default:
 		res.Zxid = t.nextZxid(txn.Term)
-		t.drop(n, res)
+		t.deleteNode(n, res)
 	}
 }

@@ -29,6 +29,6 @@ func (t *Tree) Succeed(old *Tree, term uint64) {
 	}
 	if n, was := t.Node(ConfigPath), old.Node(ConfigPath); n != nil && was != nil {
 		t.dataSize += int64(len(was.data) - len(n.data))
-		n.data, n.image = was.data, was.image
+		n.data, n.nodeMeta = was.data, was.nodeMeta
 	}
 }

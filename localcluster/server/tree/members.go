@@ -166,7 +166,7 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 // parseFullMembership parses a complete membership, given as properties separated by commas or newlines.
 // Having fewer than minVoters voters counts as a parse error if the list contains observers or minVoters is
 // 1.
-func parseFullMembership(s string, least int) ([]Member, error) {
+func parseFullMembership(s string, minVoters int) ([]Member, error) {
 	var next []Member
 	for _, prop := range split(strings.ReplaceAll(s, ",", "\n"), "\n") {
 		key, value, _ := strings.Cut(prop, "=")
@@ -188,7 +188,7 @@ func parseFullMembership(s string, least int) ([]Member, error) {
 		next = slices.DeleteFunc(next, func(o Member) bool { return o.ID == id })
 		next = append(next, m)
 	}
-	if n := voters(next); n < least && (len(next) > n || least == 1) {
+	if n := countVoters(next); n < minVoters && (len(next) > n || minVoters == 1) {
 		return nil, errParse
 	}
 	return sorted(next), nil
@@ -199,7 +199,7 @@ func sorted(ms []Member) []Member {
 	return ms
 }
 
-func voters(ms []Member) int {
+func countVoters(ms []Member) int {
 	n := 0
 	for _, m := range ms {
 		if !m.Observer {

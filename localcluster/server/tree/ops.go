@@ -26,7 +26,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	if d.Err() != nil {
 		return wire.CodeMarshallingError
 	}
-	if t.multi {
+	if t.inMulti {
 		var ok bool
 		if op, ok = multiCreateKind(op, flags); !ok {
 			return wire.CodeMarshallingError
@@ -46,7 +46,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 	if !ok {
 		return wire.CodeInvalidACL
 	}
-	n := &Node{data: data, acl: acl, gen: t.gen, image: image{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
+	n := &Node{data: data, acl: acl, gen: t.gen, nodeMeta: nodeMeta{czxid: t.zxid, mzxid: t.zxid, pzxid: t.zxid, ctime: txn.Time, mtime: txn.Time, owner: owner}}
 	if code := t.createChecked(txn, n, path, sequential(flags), res); code != wire.CodeOK {
 		t.acls.release(acl)
 		return code
@@ -60,7 +60,7 @@ func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *w
 }
 
 // createChecked checks whether a znode may be created at path, and creates it.
-func (t *Tree) createChecked(txn *Txn, n *Node, path string, numbered bool, res *Result) wire.Code {
+func (t *Tree) createChecked(txn *Txn, n *Node, path string, isSequential bool, res *Result) wire.Code {
 	p := t.Node(parent(path))
 	if p == nil || path[0] != '/' {
 		return wire.CodeNoNode
@@ -68,8 +68,8 @@ func (t *Tree) createChecked(txn *Txn, n *Node, path string, numbered bool, res 
 	if !t.txnAllowed(txn, p, wire.PermCreate) {
 		return wire.CodeNoAuth
 	}
-	if numbered {
-		path += tenDigits(p.creates)
+	if isSequential {
+		path += formatSequence(p.creates)
 	}
 	switch {
 	case !validPath(path):
@@ -86,8 +86,8 @@ func (t *Tree) createChecked(txn *Txn, n *Node, path string, numbered bool, res 
 	creates, pzxid := p.creates, p.pzxid
 	p.creates++
 	p.pzxid = t.zxid
-	t.join(p, n)
-	if t.multi {
+	t.insertChild(p, n)
+	if t.inMulti {
 		t.undo = append(t.undo, func() {
 			t.remove(n)
 			t.acls.release(n.acl)
@@ -99,13 +99,13 @@ func (t *Tree) createChecked(txn *Txn, n *Node, path string, numbered bool, res 
 
 // afterCreate updates quotas and reports the change after a znode was created.
 func (t *Tree) afterCreate(n *Node, res *Result) {
-	t.tookQuota(n)
+	t.registerQuota(n)
 	t.charge(n.path, int64(len(n.data)), 1)
-	res.Changes = append(res.Changes, Change{wire.EventNodeCreated, n.path, t.guard(n), t.guard(n.parent)})
+	res.Changes = append(res.Changes, Change{wire.EventNodeCreated, n.path, t.aclOf(n), t.aclOf(n.parent)})
 }
 
-// tenDigits formats a sequence number for the name of a znode.
-func tenDigits(n int32) string {
+// formatSequence formats a sequence number for the name of a znode.
+func formatSequence(n int32) string {
 	var b [11]byte
 	s := strconv.AppendInt(b[:0], int64(n), 10)
 	if len(s) >= 10 || n < 0 { // already ten characters, or negative after an overflow and padded after the sign
@@ -144,30 +144,30 @@ func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case len(n.children) > 0:
 		return wire.CodeNotEmpty
 	}
-	t.drop(n, res)
+	t.deleteNode(n, res)
 	return wire.CodeOK
 }
 
-// drop removes a znode without children.
-func (t *Tree) drop(n *Node, res *Result) {
-	p, gone := n.parent, t.guard(n)
+// deleteNode removes a znode without children.
+func (t *Tree) deleteNode(n *Node, res *Result) {
+	p, gone := n.parent, t.aclOf(n)
 	t.save(n)
 	t.save(p)
 	pzxid := p.pzxid
 	t.remove(n)
 	p.pzxid = t.zxid
-	if t.multi { // rollBack may still need the ACL
+	if t.inMulti { // rollBack may still need the ACL
 		t.undo = append(t.undo, func() {
-			t.join(p, n)
+			t.insertChild(p, n)
 			p.pzxid = pzxid
 		})
-		t.dropped = append(t.dropped, n.acl)
+		t.aclsToRelease = append(t.aclsToRelease, n.acl)
 	} else {
 		t.acls.release(n.acl)
 	}
-	t.lostQuota(n)
+	t.unregisterQuota(n)
 	t.charge(n.path, -int64(len(n.data)), -1)
-	res.Changes = append(res.Changes, Change{wire.EventNodeDeleted, n.path, gone, t.guard(p)})
+	res.Changes = append(res.Changes, Change{wire.EventNodeDeleted, n.path, gone, t.aclOf(p)})
 }
 
 func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiResult) wire.Code {
@@ -193,12 +193,12 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 	}
 	more -= int64(len(n.data))
 	t.save(n)
-	data, old := n.data, n.image
+	data, old := n.data, n.nodeMeta
 	t.dataSize += more
 	n.data = clone(r.Data)
 	n.version++
 	n.mzxid, n.mtime = t.zxid, txn.Time
-	if t.multi {
+	if t.inMulti {
 		t.undo = append(t.undo, func() {
 			t.dataSize -= more
 			n.data = data
@@ -208,7 +208,7 @@ func (t *Tree) setData(txn *Txn, d *wire.Decoder, res *Result, out *wire.MultiRe
 		})
 	}
 	t.charge(n.path, more, 0)
-	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, n.path, t.guard(n), t.guard(n)})
+	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, n.path, t.aclOf(n), t.aclOf(n)})
 	out.Stat = n.Stat()
 	return wire.CodeOK
 }
@@ -286,7 +286,7 @@ func (t *Tree) closeSession(txn *Txn, res *Result) {
 	}
 	slices.SortFunc(owned, func(a, b *Node) int { return strings.Compare(a.path, b.path) })
 	for _, n := range owned {
-		t.drop(n, res)
+		t.deleteNode(n, res)
 	}
 	delete(t.sessions, txn.Session)
 	res.Closed = txn.Session

@@ -12,11 +12,11 @@ import (
 // order does not change while the children stay the same, and it is the same on all servers.
 
 // initialBuckets is the initial capacity of the emulated HashSet.
-const firstRoom = 8
+const initialBuckets = 8
 
 // bucketCount returns the capacity of a HashSet given its peak size. The load factor is 0.75.
 func bucketCount(most int32) uint32 {
-	n := uint32(firstRoom)
+	n := uint32(initialBuckets)
 	for uint32(most) > n/4*3 {
 		n *= 2
 	}
@@ -24,7 +24,7 @@ func bucketCount(most int32) uint32 {
 }
 
 // hashedChild is a child's name and its hash bucket.
-type place struct {
+type hashedChild struct {
 	name   string
 	bucket uint32
 }
@@ -38,19 +38,19 @@ func (n *Node) Children() iter.Seq[string] {
 		if len(n.children) == 0 { // fast path, because most znodes in a recursive listing are leaves
 			return
 		}
-		var few [fewChildren]place // this array escapes to the heap
+		var few [fewChildren]hashedChild // this array escapes to the heap
 		all := few[:0]
 		if len(n.children) > len(few) {
-			all = make([]place, 0, len(n.children))
+			all = make([]hashedChild, 0, len(n.children))
 		}
 		buckets := bucketCount(n.peakChildren)
 		for name := range n.children {
-			all = append(all, place{name, javaHash(name) & (buckets - 1)})
+			all = append(all, hashedChild{name, javaHash(name) & (buckets - 1)})
 		}
 		if len(all) > len(few) {
 			all = n.byBucket(all, buckets)
 		} else {
-			slices.SortFunc(all, func(a, b place) int {
+			slices.SortFunc(all, func(a, b hashedChild) int {
 				if a.bucket != b.bucket {
 					return cmp.Compare(a.bucket, b.bucket)
 				}
@@ -66,12 +66,12 @@ func (n *Node) Children() iter.Seq[string] {
 }
 
 // byAge orders two children in the same bucket: the older one comes first.
-func (n *Node) byAge(a, b place) int {
-	return cmp.Compare(n.children[a.name].born, n.children[b.name].born)
+func (n *Node) byAge(a, b hashedChild) int {
+	return cmp.Compare(n.children[a.name].siblingOrder, n.children[b.name].siblingOrder)
 }
 
 // byBucket orders children by bucket with a counting sort, and by age within each bucket.
-func (n *Node) byBucket(all []place, buckets uint32) []place {
+func (n *Node) byBucket(all []hashedChild, buckets uint32) []hashedChild {
 	next := make([]int32, buckets+1) // where the next child of each bucket goes
 	for _, p := range all {
 		next[p.bucket+1]++
@@ -79,7 +79,7 @@ func (n *Node) byBucket(all []place, buckets uint32) []place {
 	for b := range buckets {
 		next[b+1] += next[b]
 	}
-	sorted := make([]place, len(all))
+	sorted := make([]hashedChild, len(all))
 	for _, p := range all {
 		sorted[next[p.bucket]] = p
 		next[p.bucket]++

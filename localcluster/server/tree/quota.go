@@ -19,7 +19,7 @@ const (
 // "count=4,bytes=5=;byteHardLimit=10;countHardLimit=10". get returns -1 for a missing key.
 type quotaData map[string]int64
 
-func parseTrack(data []byte) quotaData {
+func parseQuotaData(data []byte) quotaData {
 	t := make(quotaData)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")
@@ -80,7 +80,7 @@ func quotaTarget(path, name string) string {
 
 // registerQuota activates a quota if n is a new limits znode, and computes the initial usage if n is a new
 // stats znode.
-func (t *Tree) tookQuota(n *Node) {
+func (t *Tree) registerQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
 		t.updateQuotaUsage(func() { t.quotas[p] = struct{}{} })
 	}
@@ -91,7 +91,7 @@ func (t *Tree) tookQuota(n *Node) {
 }
 
 // unregisterQuota deactivates a quota if n is a deleted limits znode.
-func (t *Tree) lostQuota(n *Node) {
+func (t *Tree) unregisterQuota(n *Node) {
 	if p := quotaTarget(n.path, limitsName); p != "" {
 		t.updateQuotaUsage(func() { delete(t.quotas, p) })
 	}
@@ -100,7 +100,7 @@ func (t *Tree) lostQuota(n *Node) {
 // updateQuotaUsage runs the quota update f. Within a multi, f is deferred until the multi succeeds, because
 // every operation is checked against the usage from before the multi.
 func (t *Tree) updateQuotaUsage(f func()) {
-	if t.multi {
+	if t.inMulti {
 		t.quotaUpdates = append(t.quotaUpdates, f)
 		return
 	}
@@ -131,7 +131,7 @@ func (t *Tree) charge(path string, bytes, count int64) {
 			return
 		}
 		if n := t.Node(quotaRoot + p + "/" + statsName); n != nil {
-			now := parseTrack(n.data)
+			now := parseQuotaData(n.data)
 			now["count"], now["bytes"] = now.get("count")+count, now.get("bytes")+bytes
 			t.storeUsage(n, now)
 		}
@@ -160,7 +160,7 @@ func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *
 	if limits == nil || stats == nil {
 		return false
 	}
-	most, now := parseTrack(limits.data), parseTrack(stats.data)
+	most, now := parseQuotaData(limits.data), parseQuotaData(stats.data)
 	beyond := func(what, hardKey string, more int64) bool {
 		limit, hard := most.get(hardKey), true
 		if limit < 0 {

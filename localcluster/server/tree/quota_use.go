@@ -24,11 +24,11 @@ func (t *Tree) QuotaUses() []QuotaUse {
 			i, at[namespace] = len(all), len(all)
 			all = append(all, QuotaUse{Namespace: namespace})
 		}
-		u, most := &all[i], parseTrack(limits.data)
+		u, most := &all[i], parseQuotaData(limits.data)
 		u.CountLimit += most.limit("count", "countHardLimit")
 		u.ByteLimit += most.limit("bytes", "byteHardLimit")
 		if stats != nil {
-			now := parseTrack(stats.data)
+			now := parseQuotaData(stats.data)
 			u.Count, u.Bytes = u.Count+now.get("count"), u.Bytes+now.get("bytes")
 		}
 	}

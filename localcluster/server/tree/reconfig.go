@@ -76,9 +76,9 @@ func (t *Tree) ShowAddresses(moved []Member) {
 	n.data = data
 }
 
-// dateMembers sets the mtime of /zookeeper/config to the time of the first transaction, which is the start of the
+// initConfigMtime sets the mtime of /zookeeper/config to the time of the first transaction, which is the start of the
 // ensemble.
-func (t *Tree) dateMembers(time int64) {
+func (t *Tree) initConfigMtime(time int64) {
 	if n := t.Node(ConfigPath); n != nil && len(t.members) > 0 {
 		n.mtime = time
 	}
@@ -121,18 +121,18 @@ func (t *Tree) reconfig(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	case r.Config != -1 && !t.isVersion(r.Config):
 		return wire.CodeBadVersion
 	}
-	least := 2
+	minVoters := 2
 	if rules.Alone {
-		least = 1
+		minVoters = 1
 	}
 	want, err := applyIncremental(t.members, r.Joining, r.Leaving)
 	if r.NewMembers != "" {
-		want, err = parseFullMembership(r.NewMembers, least)
+		want, err = parseFullMembership(r.NewMembers, minVoters)
 	}
 	switch {
 	case errors.Is(err, errParse):
 		return wire.CodeMarshallingError
-	case err != nil || voters(want) < least || (r.NewMembers == "" && sharesAddress(want)):
+	case err != nil || countVoters(want) < minVoters || (r.NewMembers == "" && sharesAddress(want)):
 		return wire.CodeBadArguments
 	case !t.txnAllowed(txn, n, wire.PermWrite):
 		return wire.CodeNoAuth
@@ -171,13 +171,13 @@ func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	t.dataSize += int64(len(data) - len(n.data))
 	n.data, n.version = data, -1
 	n.mzxid, n.mtime = t.zxid, time
-	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, ConfigPath, t.guard(n), t.guard(n.parent)})
+	res.Changes = append(res.Changes, Change{wire.EventNodeDataChanged, ConfigPath, t.aclOf(n), t.aclOf(n.parent)})
 	res.Data, res.Stat = n.data, n.Stat()
 }
 
 // abortReconfig cancels a reconfig that the leader cannot complete. The transaction body holds the reconfig's
 // zxid.
-func (t *Tree) giveUp(txn *Txn, res *Result) {
+func (t *Tree) abortReconfig(txn *Txn, res *Result) {
 	d := wire.NewDecoder(txn.Body)
 	id := d.Int64()
 	if d.Err() != nil || t.pending == nil || t.pending.zxid != id {

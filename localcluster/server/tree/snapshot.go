@@ -39,24 +39,24 @@ type Snapshot struct {
 	gen      uint64
 	zxid     int64
 	sessions []Session
-	acls     []numbered
+	acls     []indexedACL
 	config   []byte // members, encoded
-	saved    []saved
+	saved    []savedNode
 	done     atomic.Bool
 }
 
 // indexedACL is an encoded ACL and the table index by which znodes refer to it.
-type numbered struct {
+type indexedACL struct {
 	id  int32
 	raw string
 }
 
 // savedNode is the state of a znode at the time of a snapshot.
-type saved struct {
+type savedNode struct {
 	path string
 	data []byte
 	acl  int32
-	image
+	nodeMeta
 }
 
 // Snapshot captures the current tree. Its cost depends on the number of sessions and distinct ACLs, not on
@@ -69,7 +69,7 @@ func (t *Tree) Snapshot() *Snapshot {
 	}
 	for id, a := range t.acls.all {
 		if a != nil {
-			s.acls = append(s.acls, numbered{int32(id), a.raw})
+			s.acls = append(s.acls, indexedACL{int32(id), a.raw})
 		}
 	}
 	t.snaps = append(slices.DeleteFunc(t.snaps, func(s *Snapshot) bool { return s.done.Load() }), s)
@@ -95,7 +95,7 @@ func (t *Tree) save(n *Node) {
 	}
 	for _, s := range t.snaps {
 		if n.gen < s.gen && !s.done.Load() {
-			s.saved = append(s.saved, saved{n.path, n.data, n.acl, n.image})
+			s.saved = append(s.saved, savedNode{n.path, n.data, n.acl, n.nodeMeta})
 		}
 	}
 	n.gen = t.gen
@@ -140,7 +140,7 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 // new znodes are no part of the snapshot.
 func (s *Snapshot) write(out *recordWriter, n *Node, yield func()) {
 	if n.gen < s.gen {
-		out.node(saved{n.path, n.data, n.acl, n.image})
+		out.node(savedNode{n.path, n.data, n.acl, n.nodeMeta})
 		out.yieldPeriodically(yield)
 	}
 	for name := range n.Children() { // loading the children in this order preserves their listing order
@@ -179,7 +179,7 @@ func (o *recordWriter) end() {
 	}
 }
 
-func (o *recordWriter) node(s saved) {
+func (o *recordWriter) node(s savedNode) {
 	o.begin(recNode)
 	o.b = wire.AppendInt32(wire.AppendBytes(wire.AppendString(o.b, s.path), s.data), s.acl)
 	for _, v := range [...]int64{s.czxid, s.mzxid, s.pzxid, s.ctime, s.mtime, s.owner} {

@@ -14,7 +14,7 @@ type Tree struct {
 	sessions  map[int64]*session
 	collected map[*Node]struct{}  // containers and TTL znodes
 	quotas    map[string]struct{} // paths that have a quota
-	acls      acls
+	acls      aclTable
 	zxid      int64
 	dataSize  int64
 	ephCount  int
@@ -26,10 +26,10 @@ type Tree struct {
 	gen   uint64 // counts the snapshots taken
 	snaps []*Snapshot
 
-	multi        bool     // a multi is being applied
-	undo         []func() // undo log of the current multi
-	quotaUpdates []func() // quota updates deferred until the multi succeeds
-	dropped      []int32  // ACLs of znodes that the multi has deleted
+	inMulti       bool     // a multi is being applied
+	undo          []func() // undo log of the current multi
+	quotaUpdates  []func() // quota updates deferred until the multi succeeds
+	aclsToRelease []int32  // ACLs of znodes that the multi has deleted
 }
 
 // Node is a znode. It is valid until the next Apply.
@@ -41,16 +41,16 @@ type Node struct {
 	data     []byte
 	parent   *Node            // nil for the root
 	children map[string]*Node // by name; nil until there is one
-	image
-	gen          uint64 // Tree.gen at the last change; only later snapshots need a copy
-	acl          int32  // index in the table of ACLs
-	peakChildren int32  // maximum number of children so far
-	births       int32  // number of children ever added
-	born         int32  // insertion order among its siblings, starting at 1
+	nodeMeta
+	gen           uint64 // Tree.gen at the last change; only later snapshots need a copy
+	acl           int32  // index in the table of ACLs
+	peakChildren  int32  // maximum number of children so far
+	childrenAdded int32  // number of children ever added
+	siblingOrder  int32  // insertion order among its siblings, starting at 1
 }
 
 // nodeMeta holds the znode properties that a snapshot stores besides the path, data and ACL.
-type image struct {
+type nodeMeta struct {
 	czxid, mzxid, pzxid int64
 	ctime, mtime        int64
 	version, aversion   int32
@@ -68,7 +68,7 @@ func New() *Tree {
 		t.acls.addRef(world)
 	}
 	t.acls.release(world) // drop the extra reference taken by acquire
-	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, image: image{aversion: -1}})
+	t.insert(&Node{path: ConfigPath, data: []byte{}, acl: readOnly, nodeMeta: nodeMeta{aversion: -1}})
 	return t
 }
 
@@ -79,7 +79,7 @@ func empty() *Tree {
 // insert adds n to the tree. Its parent must exist.
 func (t *Tree) insert(n *Node) {
 	if n.path != "/" {
-		t.join(t.Node(parent(n.path)), n)
+		t.insertChild(t.Node(parent(n.path)), n)
 		return
 	}
 	t.root = n
@@ -88,7 +88,7 @@ func (t *Tree) insert(n *Node) {
 }
 
 // insertChild adds n to the tree as a child of p.
-func (t *Tree) join(p, n *Node) {
+func (t *Tree) insertChild(p, n *Node) {
 	t.count++
 	t.dataSize += int64(len(n.path) + len(n.data))
 	switch {
@@ -99,17 +99,17 @@ func (t *Tree) join(p, n *Node) {
 		t.collected[n] = struct{}{}
 	}
 	n.parent = p
-	p.adopt(n)
+	p.addChild(n)
 }
 
 // addChild adds child to n.children.
-func (n *Node) adopt(child *Node) {
+func (n *Node) addChild(child *Node) {
 	if n.children == nil {
 		n.children = make(map[string]*Node)
 	}
-	if child.born == 0 { // a znode restored by rollBack keeps its original order
-		n.births++
-		child.born = n.births
+	if child.siblingOrder == 0 { // a znode restored by rollBack keeps its original order
+		n.childrenAdded++
+		child.siblingOrder = n.childrenAdded
 	}
 	n.children[base(child.path)] = child
 	n.peakChildren = max(n.peakChildren, int32(len(n.children)))

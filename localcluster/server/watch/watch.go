@@ -25,7 +25,7 @@ type Kind uint8
 const (
 	Data  Kind = iota // creation, change of data, deletion; set by exists and getData
 	Child             // change of the list of children, deletion; set by getChildren
-	kinds
+	numKinds
 )
 
 // Mode is a set of modes in which a watcher watches one path.
@@ -42,8 +42,8 @@ const (
 // Table holds the watches of watchers of type W.
 type Table[W comparable] struct {
 	mu        sync.Mutex
-	byPath    [kinds]map[string]map[W]Mode
-	byW       map[W]map[key]struct{}
+	byPath    [numKinds]map[string]map[W]Mode
+	byWatcher map[W]map[key]struct{}
 	total     int
 	recursive int
 }
@@ -55,7 +55,7 @@ type key struct {
 
 // New returns an empty table.
 func New[W comparable]() *Table[W] {
-	t := &Table[W]{byW: make(map[W]map[key]struct{})}
+	t := &Table[W]{byWatcher: make(map[W]map[key]struct{})}
 	for k := range t.byPath {
 		t.byPath[k] = make(map[string]map[W]Mode)
 	}
@@ -82,10 +82,10 @@ func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 	if had != 0 {
 		return
 	}
-	keys := t.byW[w]
+	keys := t.byWatcher[w]
 	if keys == nil {
 		keys = make(map[key]struct{})
-		t.byW[w] = keys
+		t.byWatcher[w] = keys
 	}
 	keys[key{k, path}] = struct{}{}
 	t.total++
@@ -139,14 +139,14 @@ func (t *Table[W]) trigger(k Kind, path string) []W {
 		}
 	}
 	if k == Data && t.recursive > 0 {
-		all = t.fromAbove(all, path)
+		all = t.appendRecursive(all, path)
 	}
 	return all
 }
 
 // appendRecursive appends the watchers that have a recursive watch on an ancestor of path, without
 // duplicates. The caller holds the lock.
-func (t *Table[W]) fromAbove(all []W, path string) []W {
+func (t *Table[W]) appendRecursive(all []W, path string) []W {
 	here := len(all)
 	var seen map[W]struct{}
 	for path != "/" {
@@ -188,10 +188,10 @@ func (t *Table[W]) removeModes(at key, w W, m Mode) bool {
 	if len(ws) == 0 {
 		delete(t.byPath[at.kind], at.path)
 	}
-	keys := t.byW[w]
+	keys := t.byWatcher[w]
 	delete(keys, at)
 	if len(keys) == 0 {
-		delete(t.byW, w)
+		delete(t.byWatcher, w)
 	}
 	t.total--
 	return true
@@ -233,7 +233,7 @@ func (t *Table[W]) Watches(typ wire.WatcherType, path string, w W) bool {
 func (t *Table[W]) Remove(w W) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for k := range t.byW[w] {
+	for k := range t.byWatcher[w] {
 		t.removeModes(k, w, anyMode)
 	}
 }
@@ -248,5 +248,5 @@ func (t *Table[W]) Counts() (watchers, paths, watches int) {
 			paths++
 		}
 	}
-	return len(t.byW), paths, t.total
+	return len(t.byWatcher), paths, t.total
 }

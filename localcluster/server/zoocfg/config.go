@@ -103,7 +103,7 @@ type Warning struct {
 	Text string
 }
 
-func (w Warning) String() string { return place(w.File, w.Line) + w.Text }
+func (w Warning) String() string { return locationPrefix(w.File, w.Line) + w.Text }
 
 // Error describes why a configuration was rejected.
 type Error struct {
@@ -112,9 +112,9 @@ type Error struct {
 	Reason string
 }
 
-func (e *Error) Error() string { return place(e.File, e.Line) + e.Reason }
+func (e *Error) Error() string { return locationPrefix(e.File, e.Line) + e.Reason }
 
-func place(file string, line int) string {
+func locationPrefix(file string, line int) string {
 	switch {
 	case file == "":
 		return ""
@@ -141,25 +141,25 @@ type parser struct {
 		class, host string
 		port        int
 	}
-	dynamic []Property // the lines that describe members
-	from    string     // the file that contains the member lines
+	memberLines []Property // the lines that describe members
+	membersFile string     // the file that contains the member lines
 }
 
 // Parse parses a configuration. Any error is an [*Error], including a failure of in.Read.
 func Parse(in Input) (*Config, []Warning, error) {
-	p := &parser{in: in, lines: map[string]int{}, from: in.Name}
+	p := &parser{in: in, lines: map[string]int{}, membersFile: in.Name}
 	p.defaults()
 	props, err := Properties(in.Text)
 	if err != nil {
 		return nil, nil, p.withLocation(err, 0)
 	}
-	if err := p.file(last(props)); err != nil {
+	if err := p.applyFile(lastOccurrences(props)); err != nil {
 		return nil, p.warnings, err
 	}
-	if err := p.flags(last(in.Flags)); err != nil {
+	if err := p.applyFlags(lastOccurrences(in.Flags)); err != nil {
 		return nil, p.warnings, err
 	}
-	for _, step := range []func() error{p.validateMainFile, p.readOthers, p.members, p.timeouts} {
+	for _, step := range []func() error{p.validateMainFile, p.readReferencedFiles, p.members, p.timeouts} {
 		if err := step(); err != nil {
 			return nil, p.warnings, p.withLocation(err, 0)
 		}
@@ -179,8 +179,8 @@ func (p *parser) defaults() {
 	p.sasl = serverSection
 }
 
-// last returns the last occurrence of each key, in the order of the file.
-func last(props []Property) []Property {
+// lastOccurrences returns the last occurrence of each key, in the order of the file.
+func lastOccurrences(props []Property) []Property {
 	at := map[string]int{}
 	for i := range props {
 		props[i].Key, props[i].Value = canonicalKey(strings.TrimSpace(props[i].Key)), strings.TrimSpace(props[i].Value)
@@ -201,7 +201,7 @@ func canonicalKey(key string) string {
 	if !javaconf.IsSecurityKey(name) {
 		return key
 	}
-	return strings.TrimSuffix(key, name) + javaconf.Spelling(name)
+	return strings.TrimSuffix(key, name) + javaconf.CanonicalKey(name)
 }
 
 // unknown handles an unrecognized key; name is the key without a flag's "zookeeper." prefix. An unknown
@@ -223,8 +223,8 @@ func (p *parser) unknown(name string, prop Property) error {
 	return nil
 }
 
-// file applies the properties of the file.
-func (p *parser) file(props []Property) error {
+// applyFile applies the properties of the file.
+func (p *parser) applyFile(props []Property) error {
 	for _, prop := range props {
 		p.lines[prop.Key] = prop.Line
 	}
@@ -239,7 +239,7 @@ func (p *parser) file(props []Property) error {
 		} else if isRelativeData(prop) {
 			p.warn(prop.Line, "%s=%s is relative: a start from another working directory finds no data; write an absolute path", prop.Key, prop.Value)
 		}
-		if err := p.property(prop); err != nil {
+		if err := p.applyProperty(prop); err != nil {
 			return p.withLocation(err, prop.Line)
 		}
 	}
@@ -259,12 +259,12 @@ func isRelativeData(prop Property) bool {
 	return (prop.Key == "dataDir" || prop.Key == "dataLogDir") && prop.Value != "" && !filepath.IsAbs(prop.Value) && !os.IsPathSeparator(prop.Value[0])
 }
 
-func (p *parser) property(prop Property) error {
+func (p *parser) applyProperty(prop Property) error {
 	if isMembership(prop.Key) {
 		if _, ok := p.lines["dynamicConfigFile"]; ok {
 			return fmt.Errorf("%s: with dynamicConfigFile it must be in that file", prop.Key)
 		}
-		p.dynamic = append(p.dynamic, prop)
+		p.memberLines = append(p.memberLines, prop)
 		return nil
 	}
 	k, ok := lookUp(prop.Key)
@@ -274,19 +274,19 @@ func (p *parser) property(prop Property) error {
 	case k.from == bareFlag:
 		p.warn(prop.Line, "%s is ignored, as Apache ZooKeeper ignores it in a file: -D%s=%s sets it", k.name, k.name, redactedValue(prop))
 	default:
-		return p.use(k, prop)
+		return p.apply(k, prop)
 	}
 	return nil
 }
 
 // apply sets key k from prop, or warns that the key is ignored.
-func (p *parser) use(k key, prop Property) error {
+func (p *parser) apply(k key, prop Property) error {
 	if k.set == nil {
 		name := prop.Key
 		if prop.Line == 0 {
 			name = "-D" + name
 		}
-		p.warn(prop.Line, "%s is ignored: %s", name, k.why)
+		p.warn(prop.Line, "%s is ignored: %s", name, k.ignoreReason)
 		return nil
 	}
 	if err := k.set(p, prop.Value); err != nil {
@@ -305,16 +305,16 @@ func redactedValue(prop Property) string {
 
 // applyFlags applies the -D system properties. The file takes precedence, as in Apache ZooKeeper, which
 // overwrites system properties while reading the file.
-func (p *parser) flags(props []Property) error {
+func (p *parser) applyFlags(props []Property) error {
 	for _, prop := range props {
-		if err := p.flag(prop); err != nil {
+		if err := p.applyFlag(prop); err != nil {
 			return &Error{File: "-D" + prop.Key, Reason: err.Error()}
 		}
 	}
 	return nil
 }
 
-func (p *parser) flag(prop Property) error {
+func (p *parser) applyFlag(prop Property) error {
 	name, ours := strings.CutPrefix(prop.Key, "zookeeper.")
 	k, ok := lookUp(name)
 	_, inFile := p.lines[name]
@@ -331,7 +331,7 @@ func (p *parser) flag(prop Property) error {
 	case ours && inFile:
 		p.warn(p.lines[name], "%s takes the place of -D%s", name, prop.Key)
 	default:
-		return p.use(k, prop)
+		return p.apply(k, prop)
 	}
 	return nil
 }

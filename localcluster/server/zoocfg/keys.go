@@ -22,10 +22,10 @@ const (
 // key describes a known configuration key. If set is nil, the key is ignored and ignoreReason explains why. A
 // name that ends in * matches a prefix.
 type key struct {
-	name string
-	from source
-	set  func(p *parser, value string) error
-	why  string
+	name         string
+	from         source
+	set          func(p *parser, value string) error
+	ignoreReason string
 }
 
 // lookUp finds a key.
@@ -47,42 +47,42 @@ func isMembership(name string) bool {
 
 // serverKeys configure how the server works.
 var serverKeys = []key{
-	{name: "tickTime", set: func(p *parser, v string) error { return millis(&p.cfg.TickTime, v) }},
+	{name: "tickTime", set: func(p *parser, v string) error { return parseMillis(&p.cfg.TickTime, v) }},
 	{name: "initLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.InitLimit, v) }},
 	{name: "syncLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.SyncLimit, v) }},
-	{name: "dataDir", set: func(p *parser, v string) error { return file(&p.cfg.DataDir, v) }},
-	{name: "dataLogDir", set: func(p *parser, v string) error { return file(&p.cfg.LogDir, v) }},
-	{name: "clientPort", set: func(p *parser, v string) error { return port(&p.ports.client, v) }},
-	{name: "clientPortAddress", set: func(p *parser, v string) error { return host(&p.clientAt.host, v) }},
-	{name: "secureClientPort", set: func(p *parser, v string) error { return port(&p.ports.secure, v) }},
-	{name: "secureClientPortAddress", set: func(p *parser, v string) error { return host(&p.clientAt.secureHost, v) }},
-	{name: "maxClientCnxns", set: func(p *parser, v string) error { return atLeast0(&p.cfg.MaxConns, v) }},
-	{name: "maxCnxns", from: property, set: func(p *parser, v string) error { return atLeast0(&p.cfg.MaxTotal, v) }},
+	{name: "dataDir", set: func(p *parser, v string) error { return parseFileName(&p.cfg.DataDir, v) }},
+	{name: "dataLogDir", set: func(p *parser, v string) error { return parseFileName(&p.cfg.LogDir, v) }},
+	{name: "clientPort", set: func(p *parser, v string) error { return parsePort(&p.ports.client, v) }},
+	{name: "clientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientAt.host, v) }},
+	{name: "secureClientPort", set: func(p *parser, v string) error { return parsePort(&p.ports.secure, v) }},
+	{name: "secureClientPortAddress", set: func(p *parser, v string) error { return parseHost(&p.clientAt.secureHost, v) }},
+	{name: "maxClientCnxns", set: func(p *parser, v string) error { return parseLimit(&p.cfg.MaxConns, v) }},
+	{name: "maxCnxns", from: property, set: func(p *parser, v string) error { return parseLimit(&p.cfg.MaxTotal, v) }},
 	{name: "minSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.min, v) }},
 	{name: "maxSessionTimeout", set: func(p *parser, v string) error { return parseInt(&p.sessions.max, v) }},
 	{name: "peerType", set: setPeerType},
-	{name: "dynamicConfigFile", set: func(p *parser, v string) error { return file(&p.cfg.DynamicFile, v) }},
+	{name: "dynamicConfigFile", set: func(p *parser, v string) error { return parseFileName(&p.cfg.DynamicFile, v) }},
 	{name: "standaloneEnabled", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Standalone, v) }},
 	{name: "reconfigEnabled", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Reconfig, v) }},
 	{name: "quorumListenOnAllIPs", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.ListenAll, v) }},
 	{name: "zooctl.join", set: func(p *parser, v string) error { return parseStrictBool(&p.cfg.Join, v) }},
-	{name: "zooctl.secretFile", set: func(p *parser, v string) error { return file(&p.cfg.SecretFile, v) }},
+	{name: "zooctl.secretFile", set: func(p *parser, v string) error { return parseFileName(&p.cfg.SecretFile, v) }},
 	{name: "snapCount", from: property, set: setSnapCount},
 	{name: "globalOutstandingLimit", from: property, set: func(p *parser, v string) error { return parseInt(&p.cfg.MaxOutstanding, v) }},
 	{name: "4lw.commands.whitelist", from: property, set: setWords},
 	{name: "admin.enableServer", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.Admin.Enabled, v) }},
 	{name: "admin.serverPort", from: property, set: func(p *parser, v string) error {
 		p.cfg.Admin.Given = true
-		return port(&p.cfg.Admin.Address.Port, v)
+		return parsePort(&p.cfg.Admin.Address.Port, v)
 	}},
-	{name: "admin.serverAddress", from: property, set: func(p *parser, v string) error { return host(&p.cfg.Admin.Address.Host, v) }},
+	{name: "admin.serverAddress", from: property, set: func(p *parser, v string) error { return parseHost(&p.cfg.Admin.Address.Host, v) }},
 	{name: "admin.commandURL", from: property, set: setAdminPath},
 	{name: "admin.snapshot.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoSnapshot, v) }},
 	{name: "admin.restore.enabled", from: property, set: func(p *parser, v string) error { return parseNegatedJavaBool(&p.cfg.Admin.NoRestore, v) }},
 	{name: "admin.rateLimiterIntervalInMS", from: property, set: setAdminInterval},
 	{name: "metricsProvider.className", set: setMetrics},
-	{name: "metricsProvider.httpPort", set: func(p *parser, v string) error { return port(&p.metrics.port, v) }},
-	{name: "metricsProvider.httpHost", set: func(p *parser, v string) error { return host(&p.metrics.host, v) }},
+	{name: "metricsProvider.httpPort", set: func(p *parser, v string) error { return parsePort(&p.metrics.port, v) }},
+	{name: "metricsProvider.httpHost", set: func(p *parser, v string) error { return parseHost(&p.metrics.host, v) }},
 	{name: "extendedTypesEnabled", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
 	{name: "enforceQuota", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
 	{name: "forceSync", from: property, set: func(p *parser, v string) error {
@@ -92,9 +92,9 @@ var serverKeys = []key{
 	{name: "jute.maxbuffer", from: bareFlag, set: setMaxFrame},
 	{name: "readonlymode.enabled", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ReadOnly, v) }},
 	{name: "zooctl.oldDates", from: bareFlag, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.OldDates, v) }},
-	{name: "znode.container.checkIntervalMs", from: bareFlag, set: func(p *parser, v string) error { return millis(&p.cfg.ContainerInterval, v) }},
+	{name: "znode.container.checkIntervalMs", from: bareFlag, set: func(p *parser, v string) error { return parseMillis(&p.cfg.ContainerInterval, v) }},
 	{name: "electionAlg", set: func(_ *parser, v string) error {
-		return only(v, "3", "Apache ZooKeeper has no other election algorithm either")
+		return requireValue(v, "3", "Apache ZooKeeper has no other election algorithm either")
 	}},
 }
 
@@ -102,70 +102,70 @@ const noQuorumSASL = "SASL between servers is not supported; they authenticate w
 
 // securityKeys configure permissions and identities.
 var securityKeys = []key{
-	{name: "ssl.keyStore.location", from: property, set: func(p *parser, v string) error { return file(&p.cfg.TLS.Key.Location, v) }},
-	{name: "ssl.keyStore.type", from: property, set: func(p *parser, v string) error { return text(&p.cfg.TLS.Key.Type, v) }},
-	{name: "ssl.keyStore.password", from: property, set: func(p *parser, v string) error { return text(&p.cfg.TLS.Key.Password, v) }},
-	{name: "ssl.keyStore.passwordPath", from: property, set: func(p *parser, v string) error { return file(&p.stores.key, v) }},
-	{name: "ssl.trustStore.location", from: property, set: func(p *parser, v string) error { return file(&p.cfg.TLS.Trust.Location, v) }},
-	{name: "ssl.trustStore.type", from: property, set: func(p *parser, v string) error { return text(&p.cfg.TLS.Trust.Type, v) }},
-	{name: "ssl.trustStore.password", from: property, set: func(p *parser, v string) error { return text(&p.cfg.TLS.Trust.Password, v) }},
-	{name: "ssl.trustStore.passwordPath", from: property, set: func(p *parser, v string) error { return file(&p.stores.trust, v) }},
+	{name: "ssl.keyStore.location", from: property, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Key.Location, v) }},
+	{name: "ssl.keyStore.type", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Type, v) }},
+	{name: "ssl.keyStore.password", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Password, v) }},
+	{name: "ssl.keyStore.passwordPath", from: property, set: func(p *parser, v string) error { return parseFileName(&p.stores.key, v) }},
+	{name: "ssl.trustStore.location", from: property, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Trust.Location, v) }},
+	{name: "ssl.trustStore.type", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Type, v) }},
+	{name: "ssl.trustStore.password", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Trust.Password, v) }},
+	{name: "ssl.trustStore.passwordPath", from: property, set: func(p *parser, v string) error { return parseFileName(&p.stores.trust, v) }},
 	{name: "ssl.clientAuth", from: property, set: setClientAuth},
-	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
-	{name: "jdk.tls.server.protocols", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Protocols, v) }},
-	{name: "jdk.tls.server.cipherSuites", from: bareFlag, set: func(p *parser, v string) error { return unlessSet(&p.cfg.TLS.Ciphers, v) }},
+	{name: "ssl.protocol", from: property, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.protocols", from: bareFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Protocols, v) }},
+	{name: "jdk.tls.server.cipherSuites", from: bareFlag, set: func(p *parser, v string) error { return setListIfEmpty(&p.cfg.TLS.Ciphers, v) }},
 	{name: "client.certReload", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.TLS.Reload, v) }},
 	{name: "fips-mode", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.fips, v) }},
 	{name: "allowSaslFailedClients", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.SASLOptional, v) }},
 	{name: "ssl.enabledProtocols", from: property, set: func(p *parser, v string) error {
-		p.cfg.TLS.Protocols = list(v)
+		p.cfg.TLS.Protocols = splitList(v)
 		return nil
 	}},
 	{name: "ssl.ciphersuites", from: property, set: func(p *parser, v string) error {
-		p.cfg.TLS.Ciphers = list(v)
+		p.cfg.TLS.Ciphers = splitList(v)
 		return nil
 	}},
-	{name: "ssl.crl", from: property, set: refuseTrue("revocation lists are not supported")},
-	{name: "com.sun.net.ssl.checkRevocation", from: bareFlag, set: refuseTrue("revocation lists are not supported")},
-	{name: "ssl.ocsp", from: property, set: refuseTrue("OCSP is not supported")},
-	{name: "ssl.clientHostnameVerification", from: property, set: refuseTrue("verifying the host names of clients is not supported")},
+	{name: "ssl.crl", from: property, set: rejectIfTrue("revocation lists are not supported")},
+	{name: "com.sun.net.ssl.checkRevocation", from: bareFlag, set: rejectIfTrue("revocation lists are not supported")},
+	{name: "ssl.ocsp", from: property, set: rejectIfTrue("OCSP is not supported")},
+	{name: "ssl.clientHostnameVerification", from: property, set: rejectIfTrue("verifying the host names of clients is not supported")},
 	{name: "ssl.authProvider", from: property, set: func(_ *parser, v string) error {
-		return only(v, "x509", "only the subject of a certificate can be the identity")
+		return requireValue(v, "x509", "only the subject of a certificate can be the identity")
 	}},
-	{name: "ssl.context.supplier.class", from: property, set: refuse("Java classes are not supported")},
-	{name: "client.portUnification", from: property, set: refuseTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
-	{name: "sslQuorum", set: refuseTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
-	{name: "portUnification", set: refuseTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
-	{name: "quorum.auth.enableSasl", set: refuseTrue(noQuorumSASL)},
-	{name: "quorum.auth.learnerRequireSasl", set: refuseTrue(noQuorumSASL)},
-	{name: "quorum.auth.serverRequireSasl", set: refuseTrue(noQuorumSASL)},
-	{name: "oraclePath", set: refuse("an ensemble of two with an oracle is not supported")},
+	{name: "ssl.context.supplier.class", from: property, set: reject("Java classes are not supported")},
+	{name: "client.portUnification", from: property, set: rejectIfTrue("a port serves clients either with or without TLS: use secureClientPort for TLS")},
+	{name: "sslQuorum", set: rejectIfTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
+	{name: "portUnification", set: rejectIfTrue("TLS between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile")},
+	{name: "quorum.auth.enableSasl", set: rejectIfTrue(noQuorumSASL)},
+	{name: "quorum.auth.learnerRequireSasl", set: rejectIfTrue(noQuorumSASL)},
+	{name: "quorum.auth.serverRequireSasl", set: rejectIfTrue(noQuorumSASL)},
+	{name: "oraclePath", set: reject("an ensemble of two with an oracle is not supported")},
 	{name: "authProvider.*", from: property, set: setAuthProvider},
 	{name: "DigestAuthenticationProvider.superDigest", from: property, set: setSuperDigest},
-	{name: "DigestAuthenticationProvider.enabled", from: property, set: refuseFalse("the scheme digest is always on")},
+	{name: "DigestAuthenticationProvider.enabled", from: property, set: rejectIfFalse("the scheme digest is always on")},
 	{name: "DigestAuthenticationProvider.digestAlg", from: property, set: func(_ *parser, v string) error {
-		return only(v, "SHA1", "it is the default")
+		return requireValue(v, "SHA1", "it is the default")
 	}},
-	{name: "SASLAuthenticationProvider.superPassword", from: property, set: refuse("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "X509AuthenticationProvider.superUser", from: property, set: refuse("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "SASLAuthenticationProvider.superPassword", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "X509AuthenticationProvider.superUser", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
 	{name: "superUser", from: property, set: addSuperUser},
 	{name: "superUser.*", from: property, set: addSuperUser},
-	{name: "letAnySaslUserDoX", from: property, set: refuse("name the super user in DigestAuthenticationProvider.superDigest")},
-	{name: "IPAuthenticationProvider.usexforwardedfor", from: property, set: refuseTrue("the AdminServer's commands do not check the ip identity")},
+	{name: "letAnySaslUserDoX", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
+	{name: "IPAuthenticationProvider.usexforwardedfor", from: property, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
 	{name: "skipACL", from: property, set: func(p *parser, v string) error {
 		p.cfg.SkipACL = v == "yes" // any other value leaves it off
 		return nil
 	}},
-	{name: "enforce.auth.enabled", from: property, set: refuseTrue("refusing sessions without an identity is not supported")},
-	{name: "sessionRequireClientSASLAuth", from: property, set: refuseTrue("refusing sessions without SASL is not supported")},
-	{name: "ensembleAuthName", from: property, set: refuse("the scheme ensemble is not supported")},
-	{name: "sasl.serverconfig", from: property, set: func(p *parser, v string) error { return text(&p.sasl, v) }},
-	{name: "requireKerberosConfig", from: property, set: refuseTrue("Kerberos is not supported")},
+	{name: "enforce.auth.enabled", from: property, set: rejectIfTrue("refusing sessions without an identity is not supported")},
+	{name: "sessionRequireClientSASLAuth", from: property, set: rejectIfTrue("refusing sessions without SASL is not supported")},
+	{name: "ensembleAuthName", from: property, set: reject("the scheme ensemble is not supported")},
+	{name: "sasl.serverconfig", from: property, set: func(p *parser, v string) error { return parseString(&p.sasl, v) }},
+	{name: "requireKerberosConfig", from: property, set: rejectIfTrue("Kerberos is not supported")},
 	{name: "java.security.auth.login.config", from: bareFlag, set: func(p *parser, v string) (err error) {
 		p.jaas, err = javaconf.JAASFile(v)
 		return err
 	}},
-	{name: "snapshot.trust.empty", from: property, why: "a log without its snapshot is never trusted"},
+	{name: "snapshot.trust.empty", from: property, ignoreReason: "a log without its snapshot is never trusted"},
 }
 
 // Parsers for value types
@@ -181,7 +181,7 @@ func parseInt(n *int, v string) error {
 	return nil
 }
 
-func atLeast0(n *int, v string) error {
+func parseLimit(n *int, v string) error {
 	if err := parseInt(n, v); err != nil {
 		return err
 	}
@@ -190,7 +190,7 @@ func atLeast0(n *int, v string) error {
 }
 
 // parseMillis parses a duration in milliseconds.
-func millis(d *time.Duration, v string) error {
+func parseMillis(d *time.Duration, v string) error {
 	var n int
 	if err := parseInt(&n, v); err != nil {
 		return err
@@ -199,31 +199,31 @@ func millis(d *time.Duration, v string) error {
 	return nil
 }
 
-func port(n *int, v string) error {
+func parsePort(n *int, v string) error {
 	if err := parseInt(n, v); err != nil || *n < 0 || *n > 65535 {
 		return errors.New("it is not a port, 0 to 65535")
 	}
 	return nil
 }
 
-func text(s *string, v string) error {
+func parseString(s *string, v string) error {
 	*s = v
 	return nil
 }
 
 // parseHost parses a host name or address. An IPv6 address may be in brackets, as in a URL.
-func host(s *string, v string) error {
+func parseHost(s *string, v string) error {
 	if inner, ok := strings.CutPrefix(v, "["); ok && strings.HasSuffix(inner, "]") {
 		v = strings.TrimSuffix(inner, "]")
 	}
-	return text(s, v)
+	return parseString(s, v)
 }
 
-func file(s *string, v string) error {
+func parseFileName(s *string, v string) error {
 	if v == "" {
 		return errors.New("it is not a file name")
 	}
-	return text(s, v)
+	return parseString(s, v)
 }
 
 // parseStrictBool parses a boolean that Apache ZooKeeper validates.
@@ -253,7 +253,7 @@ func parseNegatedJavaBool(b *bool, v string) error {
 
 func setAdminInterval(p *parser, v string) error {
 	d := &p.cfg.Admin.Interval
-	if err := millis(d, v); err != nil {
+	if err := parseMillis(d, v); err != nil {
 		return err
 	}
 	if *d == 0 {
@@ -262,18 +262,18 @@ func setAdminInterval(p *parser, v string) error {
 	return nil
 }
 
-func only(v, want, why string) error {
+func requireValue(v, want, why string) error {
 	if v != want {
 		return fmt.Errorf("only %s is supported: %s", want, why)
 	}
 	return nil
 }
 
-func refuse(why string) func(*parser, string) error {
+func reject(why string) func(*parser, string) error {
 	return func(*parser, string) error { return errors.New("refused: " + why) }
 }
 
-func refuseTrue(why string) func(*parser, string) error {
+func rejectIfTrue(why string) func(*parser, string) error {
 	return func(_ *parser, v string) error {
 		if strings.EqualFold(v, "true") {
 			return errors.New("refused: " + why)
@@ -282,7 +282,7 @@ func refuseTrue(why string) func(*parser, string) error {
 	}
 }
 
-func refuseFalse(why string) func(*parser, string) error {
+func rejectIfFalse(why string) func(*parser, string) error {
 	return func(_ *parser, v string) error {
 		if !strings.EqualFold(v, "true") {
 			return errors.New("refused: " + why)
@@ -292,7 +292,7 @@ func refuseFalse(why string) func(*parser, string) error {
 }
 
 // splitList splits a comma-separated list and drops empty elements.
-func list(v string) []string {
+func splitList(v string) []string {
 	var words []string
 	for w := range strings.SplitSeq(v, ",") {
 		if w = strings.TrimSpace(w); w != "" {
@@ -303,9 +303,9 @@ func list(v string) []string {
 }
 
 // setListIfEmpty parses a list into words, unless a more specific key has already set it.
-func unlessSet(words *[]string, v string) error {
+func setListIfEmpty(words *[]string, v string) error {
 	if len(*words) == 0 {
-		*words = list(v)
+		*words = splitList(v)
 	}
 	return nil
 }
@@ -343,7 +343,7 @@ func setMaxFrame(p *parser, v string) error {
 }
 
 func setWords(p *parser, v string) error {
-	p.cfg.Words = list(v)
+	p.cfg.Words = splitList(v)
 	for _, w := range p.cfg.Words {
 		if w == "*" {
 			p.cfg.Words = []string{"*"}
@@ -358,7 +358,7 @@ func setAdminPath(p *parser, v string) error {
 	if !strings.HasPrefix(v, "/") || len(v) < 2 {
 		return errors.New("it is not a path that begins with /")
 	}
-	return text(&p.cfg.Admin.Path, strings.TrimSuffix(v, "/"))
+	return parseString(&p.cfg.Admin.Path, strings.TrimSuffix(v, "/"))
 }
 
 func setMetrics(p *parser, v string) error {
@@ -366,7 +366,7 @@ func setMetrics(p *parser, v string) error {
 	case "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
 		"org.apache.zookeeper.metrics.impl.DefaultMetricsProvider",
 		"org.apache.zookeeper.metrics.impl.NullMetricsProvider":
-		return text(&p.metrics.class, v)
+		return parseString(&p.metrics.class, v)
 	}
 	return errors.New("refused: Java classes are not supported, except org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider")
 }
@@ -374,7 +374,7 @@ func setMetrics(p *parser, v string) error {
 func setClientAuth(p *parser, v string) error {
 	switch v = strings.ToLower(v); v {
 	case "need", "want", "none":
-		return text(&p.cfg.TLS.Auth, v)
+		return parseString(&p.cfg.TLS.Auth, v)
 	}
 	return errors.New("it is none of need, want and none")
 }
@@ -402,5 +402,5 @@ func setSuperDigest(p *parser, v string) error {
 	if !ok || name == "" || hash == "" {
 		return errors.New("it is not of the form NAME:HASH")
 	}
-	return text(&p.cfg.SuperDigest, v)
+	return parseString(&p.cfg.SuperDigest, v)
 }

@@ -30,11 +30,11 @@ func (p *parser) validateMainFile() error {
 	case c.DataDir == "":
 		return errors.New("dataDir is not set")
 	case c.TickTime <= 0:
-		return p.keyLocation("tickTime", errors.New("tickTime is not above 0"))
+		return p.errorAtKey("tickTime", errors.New("tickTime is not above 0"))
 	case p.ports.client < 0 && p.clientAt.host != "":
-		return p.keyLocation("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
+		return p.errorAtKey("clientPortAddress", errors.New("clientPortAddress is set but clientPort is not set"))
 	case p.ports.secure < 0 && p.clientAt.secureHost != "":
-		return p.keyLocation("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
+		return p.errorAtKey("secureClientPortAddress", errors.New("secureClientPortAddress is set but secureClientPort is not set"))
 	}
 	if p.ports.client >= 0 {
 		c.Client = &Address{p.clientAt.host, p.ports.client}
@@ -46,16 +46,16 @@ func (p *parser) validateMainFile() error {
 		c.Metrics = &Address{p.metrics.host, p.metrics.port}
 	}
 	if c.Secure != nil && c.TLS.Key.Location == "" {
-		return p.keyLocation("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
+		return p.errorAtKey("secureClientPort", errors.New("secureClientPort is set but ssl.keyStore.location is not"))
 	}
 	if c.Secure != nil && c.TLS.Trust.Location == "" && c.TLS.Auth != "none" {
-		return p.keyLocation("secureClientPort", fmt.Errorf("ssl.clientAuth is %s but ssl.trustStore.location is not set", c.TLS.Auth))
+		return p.errorAtKey("secureClientPort", fmt.Errorf("ssl.clientAuth is %s but ssl.trustStore.location is not set", c.TLS.Auth))
 	}
 	return nil
 }
 
 // errorAtKey annotates err with the file and line of key.
-func (p *parser) keyLocation(key string, err error) error {
+func (p *parser) errorAtKey(key string, err error) error {
 	return &Error{File: p.in.Name, Line: p.lines[key], Reason: err.Error()}
 }
 
@@ -69,23 +69,23 @@ func (p *parser) timeouts() error {
 	}
 	p.cfg.MinTimeout, p.cfg.MaxTimeout = bound(p.sessions.min, 2), bound(p.sessions.max, 20)
 	if p.cfg.MinTimeout > p.cfg.MaxTimeout {
-		return p.keyLocation("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
+		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout must not be larger than maxSessionTimeout"))
 	}
 	if p.cfg.MinTimeout < 0 {
-		return p.keyLocation("minSessionTimeout", errors.New("minSessionTimeout is below 0"))
+		return p.errorAtKey("minSessionTimeout", errors.New("minSessionTimeout is below 0"))
 	}
 	return nil
 }
 
 // members determines the servers of the ensemble, and which of them this server is.
 func (p *parser) members() error {
-	for _, prop := range p.dynamic {
+	for _, prop := range p.memberLines {
 		if !strings.HasPrefix(prop.Key, serverline.Prefix) {
-			return p.inMembers(prop, errors.New("groups and weights of servers are not supported; a quorum is a majority"))
+			return p.errorAtMember(prop, errors.New("groups and weights of servers are not supported; a quorum is a majority"))
 		}
 		m, err := ParseMember(prop.Key, prop.Value)
 		if err != nil {
-			return p.inMembers(prop, err)
+			return p.errorAtMember(prop, err)
 		}
 		p.cfg.Members = append(p.cfg.Members, m)
 	}
@@ -106,25 +106,25 @@ func (p *parser) members() error {
 		return errors.New("observers need an ensemble: two voters or more, or standaloneEnabled=false")
 	}
 	if voters == 1 && p.cfg.Standalone {
-		p.warnings = append(p.warnings, Warning{p.from, p.dynamic[0].Line, "server.N is ignored, as in Apache ZooKeeper when there is only one: this is a standalone server"})
+		p.warnings = append(p.warnings, Warning{p.membersFile, p.memberLines[0].Line, "server.N is ignored, as in Apache ZooKeeper when there is only one: this is a standalone server"})
 		if p.cfg.Client == nil {
 			p.cfg.Client = p.cfg.Members[0].Client
 		}
 		p.cfg.Members = nil
 	}
-	return p.self()
+	return p.findSelf()
 }
 
 // errorAtMember annotates err with the location and text of a member line.
-func (p *parser) inMembers(prop Property, err error) error {
-	return &Error{File: p.from, Line: prop.Line, Reason: fmt.Sprintf("%s=%s: %v", prop.Key, prop.Value, err)}
+func (p *parser) errorAtMember(prop Property, err error) error {
+	return &Error{File: p.membersFile, Line: prop.Line, Reason: fmt.Sprintf("%s=%s: %v", prop.Key, prop.Value, err)}
 }
 
-// self finds this server among the members.
-func (p *parser) self() error {
+// findSelf finds this server among the members.
+func (p *parser) findSelf() error {
 	c := &p.cfg
 	if len(c.Members) == 0 {
-		return p.hasPort()
+		return p.requireClientPort()
 	}
 	switch {
 	case c.InitLimit == 0:
@@ -135,7 +135,7 @@ func (p *parser) self() error {
 		return fmt.Errorf("the file myid is missing in %s: it holds the N of the server.N that this is, as --myid N says it", c.DataDir)
 	}
 	for _, key := range []string{"initLimit", "syncLimit"} {
-		p.warn(p.lines[key], "%s is ignored: %s", key, ownQuorum)
+		p.warn(p.lines[key], "%s is ignored: %s", key, reasonQuorum)
 	}
 	i := slices.IndexFunc(c.Members, func(m Member) bool { return m.ID == c.ID })
 	if i < 0 {
@@ -152,23 +152,23 @@ func (p *parser) self() error {
 	case me.Client == nil: // other servers do not need to know the clientPort of this one
 	case c.Client == nil:
 		c.Client = me.Client
-	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isAny(c.Client.Host) && c.Client.Host != me.Client.Host):
-		return p.keyLocation("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
+	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isWildcard(c.Client.Host) && c.Client.Host != me.Client.Host):
+		return p.errorAtKey("clientPort", fmt.Errorf("the address for clients differs from that of server.%d", c.ID))
 	default:
 		c.Client = me.Client
 	}
-	return p.hasPort()
+	return p.requireClientPort()
 }
 
-func (p *parser) hasPort() error {
+func (p *parser) requireClientPort() error {
 	if p.cfg.Client == nil && p.cfg.Secure == nil {
 		return errors.New("neither clientPort nor secureClientPort is set")
 	}
 	return nil
 }
 
-// isAny reports whether host is the wildcard address.
-func isAny(host string) bool { return host == "0.0.0.0" || host == "::" }
+// isWildcard reports whether host is the wildcard address.
+func isWildcard(host string) bool { return host == "0.0.0.0" || host == "::" }
 
 // ParseMember parses the value of a server line, HOST:PORT:ELECTION[:ROLE], optionally followed by ";" and
 // [CLIENTHOST:]CLIENTPORT. An IPv6 address is in brackets. If | separates several addresses, the first is

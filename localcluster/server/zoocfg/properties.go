@@ -20,7 +20,7 @@ func Properties(text string) ([]Property, error) {
 	for _, p := range found {
 		all = append(all, Property(p))
 	}
-	return all, ownError(err)
+	return all, convertError(err)
 }
 
 // Users returns the user names and passwords from one section of a JAAS configuration. They are the
@@ -29,11 +29,11 @@ func Properties(text string) ([]Property, error) {
 // supported.
 func Users(text, section string) (map[string]string, error) {
 	users, err := javaconf.Users(text, section, nil)
-	return users, ownError(err)
+	return users, convertError(err)
 }
 
-// ownError turns an error of package javaconf into an [*Error].
-func ownError(err error) error {
+// convertError turns an error of package javaconf into an [*Error].
+func convertError(err error) error {
 	if bad, ok := errors.AsType[*javaconf.Error](err); ok {
 		return &Error{File: bad.File, Line: bad.Line, Reason: bad.Reason}
 	}

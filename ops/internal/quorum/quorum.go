@@ -85,8 +85,8 @@ func (q Quorum) Spare(up Set) int {
 	counted := 0
 	var costs []int
 	for _, ids := range groups {
-		cost, weighs := q.lossesToBreak(ids, up)
-		if weighs { // Apache ZooKeeper ignores a group of weight 0
+		cost, hasWeight := q.lossesToBreak(ids, up)
+		if hasWeight { // Apache ZooKeeper ignores a group of weight 0
 			counted++
 			costs = append(costs, cost)
 		}
@@ -100,7 +100,7 @@ func (q Quorum) Spare(up Set) int {
 }
 
 // lossesToBreak returns the fewest losses after which a group has no majority, and whether it has any weight.
-func (q Quorum) lossesToBreak(group []int64, up Set) (losses int, weighs bool) {
+func (q Quorum) lossesToBreak(group []int64, up Set) (losses int, hasWeight bool) {
 	var total, present int64
 	var weights []int64
 	for _, id := range group {

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	maxReply   = 1 << 30  // the list of a million children takes some tens of megabytes
-	bufferSize = 32 << 10 // per socket and direction
-	keptBuffer = 1 << 20  // larger frame buffers are not reused
+	maxReply        = 1 << 30  // the list of a million children takes some tens of megabytes
+	bufferSize      = 32 << 10 // per socket and direction
+	maxReusedBuffer = 1 << 20  // larger frame buffers are not reused
 )
 
 // ErrTLSClient is the reason of a [FrameError] when a client begins a TLS handshake.
@@ -136,7 +136,7 @@ func (f *forwarder[T]) forwardRequests() error {
 			return &FrameError{Err: err}
 		}
 		if err != nil {
-			f.link.leave()
+			f.link.cancelClient()
 			f.link.awaitEndOfSilence(f.toServer.Flush)
 			f.link.Drain(f.linger)
 			return ErrClientClosed
@@ -167,7 +167,7 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 		_, _ = f.link.client.Write(wire.Frame(fate.Answer.Body)) // the connection ends anyway
 		return ErrCut
 	case fate.Answer != nil:
-		fate.Instead = placeholder
+		fate.Instead = noopRequest
 	}
 	f.backlog.add(r.Size)
 	f.mu.Lock()
@@ -229,7 +229,7 @@ func (f *forwarder[T]) forwardReplies() error {
 		}
 		switch f.handler.Reply(&r, request.state) {
 		case Cut:
-			if f.link.present.Err() != nil {
+			if f.link.clientCtx.Err() != nil {
 				return ErrClientClosed
 			}
 			return ErrCut
@@ -270,7 +270,7 @@ func hasFrame(r *bufio.Reader) bool {
 
 func readFrame(r io.Reader, limit int, buf *[]byte) ([]byte, error) {
 	frame, err := wire.ReadFrame(r, limit, *buf)
-	if cap(frame) <= keptBuffer {
+	if cap(frame) <= maxReusedBuffer {
 		*buf = frame
 	}
 	return frame, err

@@ -80,7 +80,7 @@ type Answer struct {
 // noopRequest is sent to the server in place of a request that has an [Answer]. Its reply determines the
 // answer's position among the other replies and events, and supplies a valid zxid that the client can present
 // when it reconnects.
-var placeholder = &Substitute{wire.OpExists, &wire.PathWatchRequest{Path: "/"}}
+var noopRequest = &Substitute{wire.OpExists, &wire.PathWatchRequest{Path: "/"}}
 
 func encode(r wire.Record) []byte {
 	if r == nil {

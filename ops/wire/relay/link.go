@@ -43,8 +43,8 @@ type Link struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	present context.Context // cancelled with ctx, or when the client disconnects
-	leave   context.CancelFunc
+	clientCtx    context.Context // cancelled with ctx, or when the client disconnects
+	cancelClient context.CancelFunc
 
 	server      atomic.Pointer[net.Conn]
 	silentUntil atomic.Pointer[time.Time]
@@ -55,7 +55,7 @@ type Link struct {
 func newLink(client net.Conn) *Link {
 	l := &Link{client: client, delivered: make(chan struct{}, 1)}
 	l.ctx, l.cancel = context.WithCancelCause(context.Background())
-	l.present, l.leave = context.WithCancel(l.ctx)
+	l.clientCtx, l.cancelClient = context.WithCancel(l.ctx)
 	return l
 }
 
@@ -68,7 +68,7 @@ func (l *Link) Silence(until time.Time) { l.silentUntil.Store(&until) }
 
 // Sleep waits until the given time and returns true. It returns false early if the client disconnects or the
 // link is closed.
-func (l *Link) Sleep(until time.Time) bool { return sleep(l.present, until) }
+func (l *Link) Sleep(until time.Time) bool { return sleep(l.clientCtx, until) }
 
 func sleep(ctx context.Context, until time.Time) bool {
 	timer := time.NewTimer(time.Until(until))

@@ -75,7 +75,7 @@ func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 		if vanishes, err := s.mayVanish(ctx, path, true); !vanishes || s.locks == 0 {
 			return err
 		}
-		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
+		_, err := c.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		return err
 	})
 	switch {

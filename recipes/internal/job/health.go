@@ -10,18 +10,18 @@ import (
 )
 
 // FinalState is the eventual result of work that failed on this worker.
-type Fate int
+type FinalState int
 
 // The possible states.
 const (
-	Open          Fate = iota // not finished yet
-	DoneElsewhere             // succeeded on another worker, so this worker was at fault
-	NoEvidence                // abandoned or removed
+	Unfinished    FinalState = iota // not finished yet
+	DoneElsewhere                   // succeeded on another worker, so this worker was at fault
+	NoEvidence                      // abandoned or removed
 )
 
 const (
-	failingAfter = 3  // consecutive failures that must succeed elsewhere before the worker counts as failing
-	maxFollowed  = 16 // maximum number of failures tracked at a time
+	failingThreshold = 3  // consecutive failures that must succeed elsewhere before the worker counts as failing
+	maxTracked       = 16 // maximum number of failures tracked at a time
 )
 
 // HealthMessage returns the message to print when a worker's health changes.
@@ -33,10 +33,10 @@ func HealthMessage(failing bool) string {
 }
 
 // FailingBackoff is the delay between attempts on a failing worker.
-var Rests = Pauses{First: time.Second, Longest: time.Minute}
+var FailingBackoff = Backoff{First: time.Second, Longest: time.Minute}
 
 // pollBackoff is the delay between polls for the final state of failed work.
-var fatePauses = Pauses{First: 250 * time.Millisecond, Longest: 10 * time.Second}
+var pollBackoff = Backoff{First: 250 * time.Millisecond, Longest: 10 * time.Second}
 
 // Health detects a faulty worker. A worker is failing if, since its last success, several pieces of work have
 // failed on it and then succeeded elsewhere. Failures alone prove nothing, since the work itself may be bad.
@@ -44,9 +44,9 @@ var fatePauses = Pauses{First: 250 * time.Millisecond, Longest: 10 * time.Second
 type Health struct {
 	changed chan struct{}
 
-	mu       sync.Mutex
-	followed []string // IDs of unfinished work that failed on this worker
-	blamed   int      // number of failures that then succeeded elsewhere
+	mu            sync.Mutex
+	tracked       []string // IDs of unfinished work that failed on this worker
+	doneElsewhere int      // number of failures that then succeeded elsewhere
 }
 
 // NewHealth returns the health of a worker that has just started.
@@ -57,10 +57,10 @@ func (h *Health) Record(id string, v Verdict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case v == Done && (h.blamed > 0 || len(h.followed) > 0):
-		h.followed, h.blamed = nil, 0
-	case v == Failed && h.blamed < failingAfter && len(h.followed) < maxFollowed && !slices.Contains(h.followed, id):
-		h.followed = append(h.followed, id)
+	case v == Done && (h.doneElsewhere > 0 || len(h.tracked) > 0):
+		h.tracked, h.doneElsewhere = nil, 0
+	case v == Failed && h.doneElsewhere < failingThreshold && len(h.tracked) < maxTracked && !slices.Contains(h.tracked, id):
+		h.tracked = append(h.tracked, id)
 	default:
 		return
 	}
@@ -74,16 +74,16 @@ func (h *Health) Record(id string, v Verdict) {
 func (h *Health) IsFailing() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.blamed >= failingAfter
+	return h.doneElsewhere >= failingThreshold
 }
 
 // Follow polls the final state of failed work and calls publish whenever IsFailing changes, until ctx is
 // done. Failed calls are retried. It does not poll while there are no unresolved failures.
-func (h *Health) Follow(ctx context.Context, fates func(context.Context, []string) (map[string]Fate, error), publish func(ctx context.Context, failing bool) error) {
+func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(ctx context.Context, failing bool) error) {
 	published := false
 	for rounds := 1; ; rounds++ {
 		if ids := h.openFailures(); len(ids) > 0 {
-			if found, err := fates(ctx, ids); err == nil && h.apply(found) {
+			if found, err := finalStates(ctx, ids); err == nil && h.apply(found) {
 				rounds = 1
 			}
 		}
@@ -92,7 +92,7 @@ func (h *Health) Follow(ctx context.Context, fates func(context.Context, []strin
 		}
 		var repeat <-chan time.Time
 		if len(h.openFailures()) > 0 || h.IsFailing() != published {
-			repeat = time.After(fatePauses.After(rounds))
+			repeat = time.After(pollBackoff.After(rounds))
 		}
 		select {
 		case <-ctx.Done():
@@ -100,7 +100,7 @@ func (h *Health) Follow(ctx context.Context, fates func(context.Context, []strin
 		case <-repeat:
 		case <-h.changed:
 			rounds = 0
-			await.Pause(ctx, fatePauses.First) // a broken command fails many times a second
+			await.Pause(ctx, pollBackoff.First) // a broken command fails many times a second
 		}
 	}
 }
@@ -109,23 +109,23 @@ func (h *Health) Follow(ctx context.Context, fates func(context.Context, []strin
 func (h *Health) openFailures() []string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.blamed >= failingAfter {
+	if h.doneElsewhere >= failingThreshold {
 		return nil
 	}
-	return slices.Clone(h.followed)
+	return slices.Clone(h.tracked)
 }
 
 // apply stops tracking finished work, counts the work that succeeded elsewhere, and reports whether any had
 // finished.
-func (h *Health) apply(fates map[string]Fate) bool {
+func (h *Health) apply(finalStates map[string]FinalState) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	before := len(h.followed)
-	h.followed = slices.DeleteFunc(h.followed, func(id string) bool {
-		if fates[id] == DoneElsewhere {
-			h.blamed++
+	before := len(h.tracked)
+	h.tracked = slices.DeleteFunc(h.tracked, func(id string) bool {
+		if finalStates[id] == DoneElsewhere {
+			h.doneElsewhere++
 		}
-		return fates[id] != Open
+		return finalStates[id] != Unfinished
 	})
-	return len(h.followed) < before
+	return len(h.tracked) < before
 }

@@ -18,7 +18,7 @@ import (
 // other's output.
 type Output struct {
 	runner.Streams
-	turn      chan struct{} // a mutex for the destinations, held while an attempt prints
+	printLock chan struct{} // a mutex for the destinations, held while an attempt prints
 	stdout    *destination
 	stderr    *destination
 	onWarning func(string)
@@ -31,7 +31,7 @@ func NewOutput(c runner.Command, s runner.Streams) *Output {
 	if !s.LineBuffer && !s.Group && !s.Prefix {
 		return nil
 	}
-	o := &Output{Streams: s, turn: make(chan struct{}, 1), onWarning: c.OnWarning}
+	o := &Output{Streams: s, printLock: make(chan struct{}, 1), onWarning: c.OnWarning}
 	o.stdout, o.stderr = o.newDestination(c.Stdout), o.newDestination(c.Stderr)
 	return o
 }
@@ -40,15 +40,15 @@ func (o *Output) newDestination(w io.Writer) *destination {
 	if w == nil {
 		w = io.Discard
 	}
-	return &destination{to: w, buffer: bufio.NewWriterSize(w, 64<<10), inLines: o.Prefix || !o.Group}
+	return &destination{to: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group}
 }
 
 // destination is stdout or stderr of the worker.
 type destination struct {
-	to      io.Writer
-	buffer  *bufio.Writer
-	inLines bool    // never mix the output of two attempts on one line
-	openBy  *stream // the stream that has printed an unterminated line, if any
+	to               io.Writer
+	buffer           *bufio.Writer
+	separateLines    bool    // never mix the output of two attempts on one line
+	partialLineOwner *stream // the stream that has printed an unterminated line, if any
 }
 
 // printer handles the output of one attempt.
@@ -57,7 +57,7 @@ type printer struct {
 	stdout, stderr stream
 	prefix         string
 	ctx            context.Context // once done, a blocked write is abandoned after finalPrintTimeout
-	onLoss         func(error)     // called if stdout cannot be printed
+	onPrintError   func(error)     // called if stdout cannot be printed
 }
 
 // stream is the stdout or stderr of one attempt. It is not safe for concurrent use.
@@ -69,7 +69,7 @@ type stream struct {
 }
 
 func (o *Output) newPrinter(ctx context.Context, label []byte, onLoss func(error)) *printer {
-	p := &printer{Output: o, ctx: ctx, onLoss: onLoss}
+	p := &printer{Output: o, ctx: ctx, onPrintError: onLoss}
 	p.stdout, p.stderr = stream{printer: p, dest: o.stdout}, stream{printer: p, dest: o.stderr}
 	if o.Prefix {
 		p.prefix = prefixOf(label)
@@ -124,38 +124,38 @@ func (p *printer) finish() error {
 }
 
 // finalPrintTimeout is how long a canceled attempt waits for a stalled reader.
-const lastPrintTime = 5 * time.Second
+const finalPrintTimeout = 5 * time.Second
 
 // print writes the pending output of the streams without interleaving other output.
 func (p *printer) print(last bool, streams ...*stream) {
-	var pieces []*piece
+	var chunks []*chunk
 	for _, s := range streams {
 		if s.err == nil {
-			pieces = append(pieces, &piece{from: s, spool: s.pending})
+			chunks = append(chunks, &chunk{from: s, spool: s.pending})
 		} else {
 			s.pending.close()
 		}
 		s.pending = spool{}
 	}
-	if len(pieces) == 0 {
+	if len(chunks) == 0 {
 		return
 	}
 	printed := make(chan struct{})
 	go func() { // a write cannot be interrupted, so this runs until the reader reads or closes
 		defer close(printed)
-		p.turn <- struct{}{}
-		defer func() { <-p.turn }()
-		for _, c := range pieces {
+		p.printLock <- struct{}{}
+		defer func() { <-p.printLock }()
+		for _, c := range chunks {
 			c.err = c.print(last)
 		}
 	}()
 	inTime := p.await(printed)
-	for _, c := range pieces {
+	for _, c := range chunks {
 		if c.from.err = context.Cause(p.ctx); inTime {
 			c.from.err = c.err
 		}
 		if c.from == &p.stdout && c.from.err != nil {
-			p.onLoss(c.from.err)
+			p.onPrintError(c.from.err)
 		}
 	}
 }
@@ -169,41 +169,41 @@ func (p *printer) await(printed <-chan struct{}) bool {
 	select {
 	case <-printed:
 		return true
-	case <-time.After(lastPrintTime):
+	case <-time.After(finalPrintTimeout):
 		return false
 	}
 }
 
 // chunk is a part of a stream's output that is printed without interleaving.
-type piece struct {
+type chunk struct {
 	spool
 	from *stream
 	err  error
 }
 
-func (c *piece) print(last bool) error {
+func (c *chunk) print(last bool) error {
 	defer c.close()
 	d := c.from.dest
 	d.buffer.Reset(d.to) // clear the sticky error, or one full disk would fail all later attempts
 	if err := c.copyTo(c); err != nil {
 		return err
 	}
-	if last && c.from.Prefix && d.openBy == c.from {
+	if last && c.from.Prefix && d.partialLineOwner == c.from {
 		d.buffer.WriteByte('\n')
-		d.openBy = nil
+		d.partialLineOwner = nil
 	}
 	return d.buffer.Flush()
 }
 
 // Write copies b to the chunk's destination, adding the prefix before each line.
-func (c *piece) Write(b []byte) (int, error) {
+func (c *chunk) Write(b []byte) (int, error) {
 	d := c.from.dest
-	if !d.inLines {
+	if !d.separateLines {
 		return d.buffer.Write(b)
 	}
 	for line := range bytes.Lines(b) {
-		if d.openBy != c.from {
-			if d.openBy != nil {
+		if d.partialLineOwner != c.from {
+			if d.partialLineOwner != nil {
 				d.buffer.WriteByte('\n')
 			}
 			d.buffer.WriteString(c.from.prefix)
@@ -211,8 +211,8 @@ func (c *piece) Write(b []byte) (int, error) {
 		if _, err := d.buffer.Write(line); err != nil {
 			return 0, err
 		}
-		if d.openBy = c.from; line[len(line)-1] == '\n' {
-			d.openBy = nil
+		if d.partialLineOwner = c.from; line[len(line)-1] == '\n' {
+			d.partialLineOwner = nil
 		}
 	}
 	return len(b), nil

@@ -33,7 +33,7 @@ func TestOutputOfTriesInARow(t *testing.T) {
 		var out bytes.Buffer
 		cmd := shell(`printf '1\n\n2'`)
 		cmd.Stdout = &out
-		try := job.Try{Command: cmd, Output: job.NewOutput(cmd, c.streams), Label: []byte(c.label)}
+		try := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, c.streams), Label: []byte(c.label)}
 		for range 2 {
 			if r := try.Run(t.Context()); r.Verdict != job.Done {
 				t.Errorf("%+v: %+v", c.streams, r)
@@ -59,7 +59,7 @@ func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not in parallel: it meas
 			printed += len(b)
 			return len(b), nil
 		})
-		r := job.Try{Command: cmd, Output: job.NewOutput(cmd, streams)}.Run(t.Context())
+		r := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, streams)}.Run(t.Context())
 		if r.Verdict != job.Done || printed != size || heap.HeapAlloc > size/4 {
 			t.Errorf("%+v: %d bytes printed, %d in memory: %+v", streams, printed, heap.HeapAlloc, r)
 		}
@@ -70,7 +70,7 @@ func TestLostOutputIsAFaultOfTheWorker(t *testing.T) {
 	t.Parallel()
 	cmd := shell(`echo result`)
 	cmd.Stdout = writerFunc(func([]byte) (int, error) { return 0, syscall.ENOSPC })
-	r := job.Try{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(t.Context())
+	r := job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}.Run(t.Context())
 	if r.Verdict != job.WorkerFault || r.Err == nil {
 		t.Errorf("%+v", r)
 	}
@@ -86,7 +86,7 @@ func TestStalledReaderDoesNotKeepACancelledTry(t *testing.T) {
 		<-t.Context().Done()
 		return 0, io.ErrClosedPipe
 	})
-	if r := (job.Try{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}).Run(ctx); r.Verdict != job.Cancelled {
+	if r := (job.Attempt{Command: cmd, Output: job.NewOutput(cmd, runner.Streams{Group: true})}).Run(ctx); r.Verdict != job.Cancelled {
 		t.Errorf("%+v", r)
 	}
 }

@@ -27,19 +27,19 @@ func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
 	lost := lostLease{make(chan struct{})}
 	close(lost.lost)
 	for _, c := range []struct {
-		try     job.Try
+		try     job.Attempt
 		verdict job.Verdict
 		why     string
 	}{
-		{job.Try{Command: shell("exit 0")}, job.Done, ""},
-		{job.Try{Command: shell("exit 75")}, job.Later, "exit code 75"},
-		{job.Try{Command: shell("exit 65")}, job.Bad, "exit code 65"},
-		{job.Try{Command: shell("exit 127")}, job.Failed, "exit code 127"},
-		{job.Try{Command: shell("kill -9 $$")}, job.Failed, "signal: killed"},
-		{job.Try{Command: shell("exec sleep 60"), Limit: 50 * time.Millisecond}, job.Failed, "longer than 50ms"},
-		{job.Try{Command: shell(""), Item: &runner.Item{Data: []byte{0}}, Placeholder: "{}"}, job.Bad, "contains a NUL"},
-		{job.Try{Command: shell(""), Lease: lost}, job.LeaseLost, "lost"},
-		{job.Try{Command: runner.Command{Argv: []string{"./missing"}}}, job.WorkerFault, "command not found"},
+		{job.Attempt{Command: shell("exit 0")}, job.Done, ""},
+		{job.Attempt{Command: shell("exit 75")}, job.Later, "exit code 75"},
+		{job.Attempt{Command: shell("exit 65")}, job.Bad, "exit code 65"},
+		{job.Attempt{Command: shell("exit 127")}, job.Failed, "exit code 127"},
+		{job.Attempt{Command: shell("kill -9 $$")}, job.Failed, "signal: killed"},
+		{job.Attempt{Command: shell("exec sleep 60"), Limit: 50 * time.Millisecond}, job.Failed, "longer than 50ms"},
+		{job.Attempt{Command: shell(""), Item: &runner.Item{Data: []byte{0}}, Placeholder: "{}"}, job.Bad, "contains a NUL"},
+		{job.Attempt{Command: shell(""), Lease: lost}, job.LeaseLost, "lost"},
+		{job.Attempt{Command: runner.Command{Argv: []string{"./missing"}}}, job.WorkerFault, "command not found"},
 	} {
 		r := c.try.Run(t.Context())
 		if r.Verdict != c.verdict || !strings.Contains(r.Why, c.why) || (r.Code == 0) != (c.verdict == job.Done) {
@@ -48,7 +48,7 @@ func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if r := (job.Try{Command: shell("exec sleep 60")}).Run(ctx); r.Verdict != job.Cancelled {
+	if r := (job.Attempt{Command: shell("exec sleep 60")}).Run(ctx); r.Verdict != job.Cancelled {
 		t.Errorf("with a context that has ended: %+v", r)
 	}
 }
@@ -56,7 +56,7 @@ func TestEndOfTheCommandDecidesTheVerdict(t *testing.T) {
 func TestCommandFindsItsTryInTheEnvironment(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	try := job.Try{
+	try := job.Attempt{
 		Command: shell(`echo "$(cat) $1 $ZOOCTL_ITEM $ZOOCTL_TRY $ZOOCTL_LOCK_PATH $ZOOCTL_LOCK_NODE $ZOOCTL_FENCE $ZOOCTL_FENCE_NODES $OWN"`),
 		Item:    &runner.Item{Data: []byte("x")}, Placeholder: "{}", Number: 2,
 		Lock: job.Lock{Path: "/l", Node: "/l/n", Fence: 7}, FenceNodes: []string{"/w"}, Env: []string{"OWN=own"},
@@ -69,7 +69,7 @@ func TestCommandFindsItsTryInTheEnvironment(t *testing.T) {
 
 func TestPausesDoubleUpToTheLongest(t *testing.T) {
 	t.Parallel()
-	p := job.Pauses{First: time.Second, Longest: 5 * time.Second}
+	p := job.Backoff{First: time.Second, Longest: 5 * time.Second}
 	for n, want := range map[int]time.Duration{1: time.Second, 2: 2 * time.Second, 3: 4 * time.Second, 4: 5 * time.Second, 1000: 5 * time.Second} {
 		if got := p.After(n); got > want || got < want*3/4 {
 			t.Errorf("after try %d: %v, want a little less than %v", n, got, want)

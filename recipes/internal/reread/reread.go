@@ -23,12 +23,12 @@ func ShouldRetry(ctx context.Context, err error) bool {
 // returned, and passes the event to the next call. If the channel is nil, it calls check again immediately.
 // It retries while no server is reachable. If try is set, it fails with [ErrBusy] instead of waiting for an
 // event. Any other error comes from check or the watch, or from ctx.
-func Until(ctx context.Context, try bool, look func(context.Context, ops.Event) (there bool, change <-chan ops.Event, err error)) error {
+func Until(ctx context.Context, try bool, check func(context.Context, ops.Event) (done bool, change <-chan ops.Event, err error)) error {
 	var last ops.Event
 	for {
-		there, change, err := look(ctx, last)
+		done, change, err := check(ctx, last)
 		switch {
-		case there:
+		case done:
 			return nil
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -42,8 +42,8 @@ func Until(ctx context.Context, try bool, look func(context.Context, ops.Event) 
 			continue
 		case try:
 			return ErrBusy
-		case await.Refusal(ctx) != nil && len(change) == 0:
-			return await.Refusal(ctx)
+		case await.WouldBlockError(ctx) != nil && len(change) == 0:
+			return await.WouldBlockError(ctx)
 		}
 		select {
 		case last = <-change:

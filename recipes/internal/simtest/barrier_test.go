@@ -20,7 +20,7 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 			w.Service(fmt.Sprint("member", i), w.Duration(sim.FaultTime), func(ctx context.Context, p *sim.Process) {
 				w.Check(func() { arrived++ })
 				m := barrier.NewMeeting("/b", n)
-				if err := p.Persist(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
+				if err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Join(ctx, c) }); err != nil {
 					expect(w, p, err, ops.ErrOutcomeUnknown)
 					w.Check(func() { unsure++ })
 					return
@@ -33,7 +33,7 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 				})
 			})
 		}
-		w.Outlast()
+		w.AwaitFaultsOver()
 		w.Eventually(func() (unmet string) {
 			w.Check(func() {
 				if total-passed-unsure >= n || (n-passed%n)%n > unsure {
@@ -62,7 +62,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 		for i := range total {
 			w.Service(fmt.Sprint("member", i), w.Duration(spread), func(ctx context.Context, p *sim.Process) {
 				w.Check(func() { arrived++ })
-				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					m, err := barrier.Enter(ctx, c, "/b", n)
 					if err != nil {
 						return err
@@ -110,7 +110,7 @@ func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
 
 // awaitWatcher returns when the process has certainly read the state that it waits in.
 func awaitWatcher(ctx context.Context, p *sim.Process) {
-	for !p.Waits() && await.Pause(ctx, 100*time.Millisecond) {
+	for !p.IsIdle() && await.Pause(ctx, 100*time.Millisecond) {
 	}
 }
 
@@ -120,7 +120,7 @@ func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
 		opened := false
 		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			gate := barrier.Waiter{Path: "/gate"}
-			expect(w, p, p.Persist(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
+			expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return gate.PassGate(ctx, c, false) }))
 			w.Check(func() {
 				if !opened {
 					w.Failf("the waiter has passed a closed gate")
@@ -143,7 +143,7 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 		w.Must(err)
 		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			latch := barrier.Waiter{Path: "/latch"}
-			err := p.Persist(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
+			err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return latch.PassLatch(ctx, c, false) })
 			w.Check(func() {
 				if (err == nil && begun < n) || (err != nil && !removed) {
 					w.Failf("after %d of %d hits the waiter returns: %v", begun, n, err)
@@ -154,7 +154,7 @@ func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
 		for i := range n {
 			w.Client(fmt.Sprint("hitter", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				w.Check(func() { begun++ })
-				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					_, err := barrier.Hit(ctx, c, "/latch", p.Name)
 					return err
 				}), ops.ErrNoNode)

@@ -57,7 +57,7 @@ func TestCounterHasEveryAdditionOnce(t *testing.T) {
 			})
 		}
 		w.Wait()
-		w.Outlast()
+		w.AwaitFaultsOver()
 		if sum, err := counter.New(w.Operator, "/total", counter.Text).Get(ctx); sum&^unknown != sure {
 			w.Failf("the counter is %b (%v), after the additions %b and perhaps %b", sum, err, sure, unknown)
 		}

@@ -24,8 +24,8 @@ const (
 	stall       fault = "stall"
 )
 
-// maxFaultsAtRequests limits the faults of one process, so that it gets some work done.
-const maxFaultsAtRequests = 3
+// maxRequestFaults limits the faults of one process, so that it gets some work done.
+const maxRequestFaults = 3
 
 // faultDuration returns a random duration that ranges from barely noticeable, through longer than a request
 // timeout, to longer than the session timeout.

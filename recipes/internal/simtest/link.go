@@ -46,9 +46,9 @@ type link struct {
 
 // connection is a connection on a link.
 type connection struct {
-	link               *link
-	requests, replies  *pipe
-	greeted, confirmed bool // the first frame in each direction has no header
+	link                             *link
+	requests, replies                *pipe
+	handshakeSent, handshakeAnswered bool // the first frame in each direction has no header
 }
 
 func (l *link) latency() time.Duration {
@@ -117,13 +117,13 @@ func (l *link) cut(d time.Duration) {
 }
 
 func (c *connection) sendReply(frame []byte) {
-	c.replies.send(frame, c.confirmed && int32At(frame, 4) > 0)
-	c.confirmed = true
+	c.replies.send(frame, c.handshakeAnswered && int32At(frame, 4) > 0)
+	c.handshakeAnswered = true
 }
 
 func (c *connection) sendRequest(frame []byte) {
-	if !c.greeted || int32At(frame, 4) < 0 { // the handshake, pings, auth and setWatches packets
-		c.greeted = true
+	if !c.handshakeSent || int32At(frame, 4) < 0 { // the handshake, pings, auth and setWatches packets
+		c.handshakeSent = true
 		c.requests.send(frame, false)
 		return
 	}

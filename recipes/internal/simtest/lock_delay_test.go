@@ -19,7 +19,7 @@ func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
 		for i := range w.Between(3, 5) {
 			w.Client(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
 				paths := somePaths(p)
-				_ = p.Persist(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
+				_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // a failure breaks no promise here
 					held, err := recipes.AcquireAll(ctx, c, paths, recipes.LockOptions{Terms: recipes.Terms{Delay: delay}})
 					if err != nil {
 						return err

@@ -81,7 +81,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 					if p.Chance(0.3) {
 						opts.Wait = p.Duration(5 * time.Second)
 					}
-					err := p.Persist(ctx, func(c *ops.Conn) error {
+					err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 						held, err := recipes.AcquireAll(ctx, c, paths, opts)
 						if err != nil {
 							return err
@@ -123,7 +123,7 @@ func TestElectionNamesTheLeaderThatWorks(t *testing.T) {
 		leaders := holders{}
 		for i := range w.Between(2, 4) {
 			w.Client(fmt.Sprint("candidate", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
-				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					held, err := recipes.Acquire(ctx, c, "/e", recipes.LockOptions{Kind: recipes.Latch, Data: []byte(p.Name)})
 					if err != nil {
 						return err

@@ -20,13 +20,13 @@ func TestGroupListsEveryMemberAgain(t *testing.T) {
 		for i := range n {
 			w.Service(fmt.Sprint("member", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				m := group.Member{ID: p.Name}
-				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
+				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error { return m.Stay(ctx, c, "/g") }))
 			})
 		}
 		w.Operate(w.Duration(sim.FaultTime), func(ctx context.Context) {
 			_ = w.Operator.Delete(ctx, "/g/member0", ops.Any) // it may not have joined yet
 		})
-		w.Outlast()
+		w.AwaitFaultsOver()
 		w.Eventually(func() string {
 			if list, err := group.List(ctx, w.Operator, "/g", false); len(list) != n {
 				return fmt.Sprintf("the group of %d has the members %v (%v)", n, list, err)
@@ -69,7 +69,7 @@ func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
 			})
 			return unmet
 		}
-		w.Outlast()
+		w.AwaitFaultsOver()
 		w.Eventually(allAtWork)
 		var before int
 		w.Check(func() { before = starts })

@@ -22,7 +22,7 @@ func mayDispose(ctx context.Context, p *sim.Process) context.Context {
 }
 
 func disposable(ctx context.Context) context.Context {
-	return session.Disposable(session.OwnedByProgram(ctx))
+	return session.OneShot(session.OwnedByProgram(ctx))
 }
 
 func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
@@ -59,7 +59,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 			})
 		}
 		w.Wait()
-		w.Outlast()
+		w.AwaitFaultsOver()
 		for path := range deleted {
 			if _, exists, err := w.Operator.Exists(ctx, path); exists || err != nil {
 				w.Failf("the pop of %s has succeeded, and the item is still there (%v)", path, err)
@@ -87,7 +87,7 @@ func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
 			})
 		}
 		w.Wait()
-		w.Outlast()
+		w.AwaitFaultsOver()
 		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 	})

@@ -73,7 +73,7 @@ func (p *Process) Once(ctx context.Context, f func(*ops.Conn) error) error {
 
 // RetryOnExpiry calls f with a new session, and again whenever the session expires, like a long-running
 // zooctl command.
-func (p *Process) Persist(ctx context.Context, f func(*ops.Conn) error) error {
+func (p *Process) RetryOnExpiry(ctx context.Context, f func(*ops.Conn) error) error {
 	for {
 		if err := p.Once(ctx, f); !errors.Is(err, ops.ErrSessionExpired) || ctx.Err() != nil {
 			return err
@@ -89,7 +89,7 @@ func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
 
 // IsIdle reports whether the process is connected, has received all replies, and has sent no request for a
 // while.
-func (p *Process) Waits() bool {
+func (p *Process) IsIdle() bool {
 	c := p.conn.Load()
 	if c == nil || !c.Connected() || time.Since(p.link.stallEnd()) < time.Second {
 		return false

@@ -133,7 +133,7 @@ func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
 			_ = p.Once(ctx, func(c *ops.Conn) error { return l.push(ctx, c, o, "a", "b", "c", "d") }) // the ledger has the error
 		})
 		w.Wait()
-		w.Outlast() // an item whose consumer is lost comes later
+		w.AwaitFaultsOver() // an item whose consumer is lost comes later
 		w.Service("consumer", 0, func(ctx context.Context, p *sim.Process) { l.consume(ctx, p, 0) })
 		l.awaitDelivery()
 		w.Check(func() {

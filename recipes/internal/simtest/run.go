@@ -32,7 +32,7 @@ const realTimeLimit = 5 * time.Minute
 var install = sync.OnceFunc(func() {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
 	session.SimulatedDial = dial
-	session.SimulatedAwake = func() time.Duration { return time.Since(epoch) }
+	session.SimulatedNow = func() time.Duration { return time.Since(epoch) }
 })
 
 // Scenario starts the processes of a run and checks the recipe's guarantees. The run ends when the function
@@ -104,7 +104,7 @@ func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report
 		w.scheduleFaults()
 		scenario(w.ctx, w)
 		w.Wait()
-		if err := w.end(); err != nil {
+		if err := w.shutdown(); err != nil {
 			t.Error(err)
 		}
 		if w.failure != "" {

@@ -18,7 +18,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 		permits, working := w.Between(1, 3), holders{}
 		for i := range permits + w.Between(1, 3) {
 			w.Client(fmt.Sprint("client", i), w.Duration(3*time.Second), func(ctx context.Context, p *sim.Process) {
-				expect(w, p, p.Persist(ctx, func(c *ops.Conn) error {
+				expect(w, p, p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					held, err := recipes.AcquirePermit(ctx, c, "/s", permits, recipes.LockOptions{})
 					if err != nil {
 						return err
@@ -48,7 +48,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 		}
 		w.Service("waiter", 0, func(ctx context.Context, p *sim.Process) {
 			request := recipes.PermitRequest{Permits: 2}
-			_ = p.Persist(ctx, func(c *ops.Conn) error { // it waits until the end of the run
+			_ = p.RetryOnExpiry(ctx, func(c *ops.Conn) error { // it waits until the end of the run
 				_, err := request.Acquire(ctx, c, "/s", recipes.LockOptions{})
 				return err
 			})
@@ -62,7 +62,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 		_, err := w.Operator.Set(ctx, "/s", []byte("1"), ops.Any)
 		w.Must(err)
 		w.Logf("the operator lowers the number to 1")
-		w.Outlast()
+		w.AwaitFaultsOver()
 		if n, _, _, _ := recipes.Permits(ctx, w.Operator, "/s"); n != 1 {
 			w.Failf("the number of permits was lowered to 1, and is %d again", n)
 		}
@@ -76,7 +76,7 @@ func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
 			w.Client(fmt.Sprint("host", i), w.Duration(5*time.Second), func(ctx context.Context, p *sim.Process) {
 				ctx, cancel := context.WithTimeoutCause(ctx, time.Second+p.Duration(10*time.Second), recipes.ErrWaitTimeout)
 				defer cancel()
-				err := p.Persist(ctx, func(c *ops.Conn) error {
+				err := p.RetryOnExpiry(ctx, func(c *ops.Conn) error {
 					_, err := recipes.TakePermit(ctx, c, "/s", p.Name, permits, recipes.LockOptions{})
 					return err
 				})
@@ -84,7 +84,7 @@ func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
 			})
 		}
 		w.Wait()
-		w.Outlast()
+		w.AwaitFaultsOver()
 		taken := map[string]bool{}
 		queue, err := recipes.Contenders(ctx, w.Operator, "/s/leases")
 		w.Must(err)

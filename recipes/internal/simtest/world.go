@@ -20,7 +20,7 @@ import (
 
 // finishTimeout is the simulated time that a client has to finish. The last fault ends long before it
 // elapses.
-const patience = 3 * time.Minute
+const finishTimeout = 3 * time.Minute
 
 // World is one run: a server, its clients, and their faults.
 type World struct {
@@ -91,7 +91,7 @@ func (w *World) start(dir string) (err error) {
 }
 
 // shutdown stops all processes and the server.
-func (w *World) end() error {
+func (w *World) shutdown() error {
 	w.stop()
 	w.clients.Wait()
 	w.background.Wait()
@@ -149,7 +149,7 @@ func (w *World) allProcesses() []*Process {
 func (w *World) newRand() *rand.Rand { return rand.New(rand.NewPCG(w.Rand.Uint64(), 0)) }
 
 func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f func(context.Context, *Process)) *Process {
-	l := &link{world: w, name: name, delays: w.newRand(), faults: w.newRand(), faultsLeft: maxFaultsAtRequests}
+	l := &link{world: w, name: name, delays: w.newRand(), faults: w.newRand(), faultsLeft: maxRequestFaults}
 	p := &Process{Dice: Dice{w.newRand()}, Name: name, world: w, link: l, addr: w.register(l)}
 	w.mu.Lock()
 	w.processes = append(w.processes, p)
@@ -166,7 +166,7 @@ func (w *World) spawn(group *sync.WaitGroup, name string, after time.Duration, f
 // Client starts a process after a delay. The process must finish by itself once the faults are over.
 func (w *World) Client(name string, after time.Duration, f func(context.Context, *Process)) *Process {
 	return w.spawn(&w.clients, name, after, func(ctx context.Context, p *Process) {
-		limit := time.AfterFunc(patience, func() { w.Failf("%s neither continues nor fails, although the faults are over", name) })
+		limit := time.AfterFunc(finishTimeout, func() { w.Failf("%s neither continues nor fails, although the faults are over", name) })
 		defer limit.Stop()
 		f(ctx, p)
 	})
@@ -192,7 +192,7 @@ func (w *World) Wait() { w.clients.Wait() }
 // Eventually polls until unmet returns "". After finishTimeout, it fails the run with the text that unmet
 // returned.
 func (w *World) Eventually(unmet func() string) {
-	for limit := time.Now().Add(patience); ; {
+	for limit := time.Now().Add(finishTimeout); ; {
 		text := unmet()
 		if text != "" && time.Now().After(limit) {
 			w.Failf("%s", text)
@@ -204,7 +204,7 @@ func (w *World) Eventually(unmet func() string) {
 }
 
 // AwaitFaultsOver blocks until all faults are over and the sessions that they broke have expired.
-func (w *World) Outlast() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
+func (w *World) AwaitFaultsOver() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
 
 // shortHistory is the number of lines that a failure prints besides the earlier faults.
 const shortHistory = 30

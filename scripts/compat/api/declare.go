@@ -18,7 +18,7 @@ func declare(pkg *types.Package) ([]byte, []string, error) {
 		more = false
 		for _, name := range pkg.Scope().Names() {
 			o := pkg.Scope().Lookup(name)
-			if done[name] || (!o.Exported() && !s.names(o)) {
+			if done[name] || (!o.Exported() && !s.mentionsType(o)) {
 				continue
 			}
 			s.declare(o)
@@ -30,7 +30,7 @@ func declare(pkg *types.Package) ([]byte, []string, error) {
 }
 
 // mentionsType reports whether o is a type whose name appears in the source generated so far.
-func (s *source) names(o types.Object) bool {
+func (s *source) mentionsType(o types.Object) bool {
 	_, ok := o.(*types.TypeName)
 	return ok && regexp.MustCompile(`(^|[^.\w])`+o.Name()+`\b`).Match(s.body.Bytes())
 }
@@ -53,7 +53,7 @@ func (s *source) declare(o types.Object) {
 			return
 		}
 		named := o.Type().(*types.Named)
-		s.printf("type %s%s %s\n", o.Name(), s.parameters(named.TypeParams()), s.typ(public(named.Underlying())))
+		s.printf("type %s%s %s\n", o.Name(), s.parameters(named.TypeParams()), s.typ(withoutUnexportedFields(named.Underlying())))
 		for m := range named.Methods() {
 			if m.Exported() {
 				s.printf("func (%s) %s%s { panic(0) }\n", s.typ(m.Signature().Recv().Type()), m.Name(), strings.TrimPrefix(s.typ(m.Type()), "func"))
@@ -75,7 +75,7 @@ func (s *source) parameters(list *types.TypeParamList) string {
 
 // withoutUnexportedFields replaces the unexported, non-embedded fields of a struct type with one blank field.
 // That field preserves whether the struct is comparable.
-func public(t types.Type) types.Type {
+func withoutUnexportedFields(t types.Type) types.Type {
 	all, ok := t.(*types.Struct)
 	if !ok {
 		return t

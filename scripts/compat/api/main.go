@@ -21,7 +21,7 @@ import (
 )
 
 func main() {
-	describe := map[string]func([]loaded) ([]byte, error){"names": names, "declarations": declarations, "uses": uses}
+	describe := map[string]func([]loadedPackage) ([]byte, error){"names": names, "declarations": declarations, "uses": uses}
 	if len(os.Args) != 2 || describe[os.Args[1]] == nil {
 		fmt.Fprintln(os.Stderr, "usage: api names|declarations|uses")
 		os.Exit(64)
@@ -42,7 +42,7 @@ func main() {
 
 // declarations returns the declarations of packages as a txtar archive. It includes the internal packages
 // whose types they refer to.
-func declarations(packages []loaded) ([]byte, error) {
+func declarations(packages []loadedPackage) ([]byte, error) {
 	var archive bytes.Buffer
 	for i := 0; i < len(packages); i++ {
 		pkg := packages[i]
@@ -54,20 +54,20 @@ func declarations(packages []loaded) ([]byte, error) {
 		module := strings.TrimSuffix(pkg.Path(), pkg.dir)
 		for _, path := range imports {
 			dir, own := strings.CutPrefix(path, module)
-			if !own || slices.ContainsFunc(packages, func(p loaded) bool { return p.dir == dir }) {
+			if !own || slices.ContainsFunc(packages, func(p loadedPackage) bool { return p.dir == dir }) {
 				continue
 			}
 			internal, err := pkg.importer.Import(path)
 			if err != nil {
 				return nil, err
 			}
-			packages = append(packages, loaded{internal, dir, pkg.importer})
+			packages = append(packages, loadedPackage{internal, dir, pkg.importer})
 		}
 	}
 	return archive.Bytes(), nil
 }
 
-func uses(packages []loaded) ([]byte, error) {
+func uses(packages []loadedPackage) ([]byte, error) {
 	s := newSource("uses")
 	for _, pkg := range packages {
 		s.use(pkg.Package)
@@ -75,14 +75,14 @@ func uses(packages []loaded) ([]byte, error) {
 	return s.format()
 }
 
-type loaded struct {
+type loadedPackage struct {
 	*types.Package
 	dir      string // relative to the module root
 	importer types.Importer
 }
 
 // load loads the module's public packages from the compiler's export data.
-func load() ([]loaded, error) {
+func load() ([]loadedPackage, error) {
 	list := exec.Command("go", "list", "-deps", "-export", "-f", "{{.ImportPath}}\t{{.Export}}\t{{.Name}}\t{{if .Module}}{{if .Module.Main}}{{.Module.Path}}{{end}}{{end}}", "./...")
 	list.Stderr = os.Stderr
 	out, err := list.Output()
@@ -101,13 +101,13 @@ func load() ([]loaded, error) {
 		}
 	}
 	gc := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })
-	var all []loaded
+	var all []loadedPackage
 	for _, path := range paths {
 		pkg, err := gc.Import(path)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, loaded{pkg, dirs[path], gc})
+		all = append(all, loadedPackage{pkg, dirs[path], gc})
 	}
 	return all, nil
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // names returns a sorted line for each exported name, field and method.
-func names(packages []loaded) ([]byte, error) {
+func names(packages []loadedPackage) ([]byte, error) {
 	var all []string
 	for _, pkg := range packages {
 		for _, o := range exported(pkg.Package) {

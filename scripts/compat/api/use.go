@@ -21,7 +21,7 @@ func (s *source) use(pkg *types.Package) {
 			s.printf("_ = &%s\n", full)
 		case *types.Func:
 			if params := o.Signature().TypeParams(); params.Len() > 0 {
-				s.printf("_ = %s%s\n", full, arguments(params))
+				s.printf("_ = %s%s\n", full, typeArguments(params))
 			} else {
 				s.assign(full, o.Type())
 			}
@@ -30,7 +30,7 @@ func (s *source) use(pkg *types.Package) {
 			if named, ok := o.Type().(*types.Named); ok {
 				params = named.TypeParams()
 			}
-			s.printf("{\nvar v %s%s\n_ = &v\n", full, arguments(params))
+			s.printf("{\nvar v %s%s\n_ = &v\n", full, typeArguments(params))
 			s.members(o, params.Len() > 0)
 			s.printf("}\n")
 		}
@@ -81,7 +81,7 @@ func exported(pkg *types.Package) []types.Object {
 }
 
 // typeArguments returns a type argument list that instantiates every type parameter with int.
-func arguments(list *types.TypeParamList) string {
+func typeArguments(list *types.TypeParamList) string {
 	if list.Len() == 0 {
 		return ""
 	}

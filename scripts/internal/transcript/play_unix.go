@@ -85,7 +85,7 @@ func (s *Sandbox) playBlock(b block) (differences []Difference, err error) {
 	}
 	steps := b.steps()
 	for i, st := range steps {
-		if st.keys == "" && st.output == nil && st.prompt == term.waiting {
+		if st.keys == "" && st.output == nil && st.prompt == term.lastPrompt {
 			continue
 		}
 		shown, err := s.playStep(term, st, b)

@@ -63,7 +63,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 	s.Home = home
 	t.Cleanup(s.remove)
 	self, errSelf := os.Executable()
-	repository, errTop := topFolder()
+	repository, errTop := repositoryRoot()
 	bin := filepath.Join(home, "bin")
 	if err := errors.Join(errSelf, errTop, os.Mkdir(bin, 0o700), os.Symlink(self, filepath.Join(bin, "zooctl"))); err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 		asZooctl + "=yes", "HOME=" + home, "TMPDIR=" + home, "PATH=" + bin + ":" + os.Getenv("PATH"), "REPOSITORY=" + repository,
 		"TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8", "GORACE=atexit_sleep_ms=0",
 	}
-	testport.HoldUsual(t) // keep the page's clusters off the default port
+	testport.HoldDefaultPort(t) // keep the page's clusters off the default port
 	port, err := testport.Reserve()
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func NewSandbox(t *testing.T) *Sandbox {
 	return s
 }
 
-func topFolder() (string, error) {
+func repositoryRoot() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil && dir != "/"; dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {

@@ -27,11 +27,11 @@ var (
 
 // terminal is an interactive bash.
 type terminal struct {
-	master  *os.File
-	chunks  chan []byte // closed when bash exits
-	unread  string      // the output since the last step
-	echo    string      // expected echo of the last input
-	waiting string      // the prompt at which the last step has ended
+	master     *os.File
+	chunks     chan []byte // closed when bash exits
+	unread     string      // the output since the last step
+	echo       string      // expected echo of the last input
+	lastPrompt string      // the prompt at which the last step has ended
 }
 
 // screen is the output of a step.
@@ -75,7 +75,7 @@ func (t *terminal) read() {
 }
 
 func (t *terminal) send(keys string) error {
-	t.echo, t.waiting = keys, ""
+	t.echo, t.lastPrompt = keys, ""
 	if keys == interrupt {
 		t.echo = "^C"
 	}
@@ -86,12 +86,12 @@ func (t *terminal) send(keys string) error {
 var errTimeout = errors.New("timed out waiting for the expected output")
 
 // await reads until done accepts the screen, and consumes that output.
-func (t *terminal) await(done func(screen) bool, patience time.Duration) (screen, error) {
-	timeout := time.After(patience)
+func (t *terminal) await(done func(screen) bool, limit time.Duration) (screen, error) {
+	timeout := time.After(limit)
 	for {
 		s := t.screen()
 		if strings.Contains(t.unread, strings.TrimSuffix(t.echo, "\n")) && done(s) {
-			t.unread, t.echo, t.waiting = "", "", s.prompt
+			t.unread, t.echo, t.lastPrompt = "", "", s.prompt
 			return s, nil
 		}
 		select {

@@ -23,8 +23,8 @@ import (
 // waitTimeout limits every wait.
 const waitTimeout = time.Minute
 
-// anyone is the open ACL.
-var anyone = zk.WorldACL(zk.PermAll)
+// openACL is the open ACL.
+var openACL = zk.WorldACL(zk.PermAll)
 
 func main() {
 	if len(os.Args) != 2 {
@@ -49,7 +49,7 @@ func run(out io.Writer, servers []string) error {
 		do   func() error
 	}{
 		{"creating", p.creating}, {"reading", p.reading}, {"writing", p.writing}, {"deleting", p.deleting},
-		{"multi", p.multi}, {"watching", p.watching}, {"protected", p.protected}, {"locks", p.locks}, {"words", p.words},
+		{"multi", p.multi}, {"watching", p.watching}, {"protected", p.protected}, {"locks", p.locks}, {"words", p.fourLetterWords},
 	} {
 		p.printf("# " + part.name)
 		if err := part.do(); err != nil {
@@ -62,7 +62,7 @@ func run(out io.Writer, servers []string) error {
 
 // connect opens a session and waits until it is established.
 func connect(servers []string) (*zk.Conn, error) {
-	c, events, err := zk.Connect(servers, 10*time.Second, zk.WithLogInfo(false), zk.WithLogger(quiet{}))
+	c, events, err := zk.Connect(servers, 10*time.Second, zk.WithLogInfo(false), zk.WithLogger(discardLogger{}))
 	if err != nil {
 		return nil, err
 	}
@@ -80,10 +80,10 @@ func connect(servers []string) (*zk.Conn, error) {
 	}
 }
 
-// quiet drops the library's log.
-type quiet struct{}
+// discardLogger drops the library's log.
+type discardLogger struct{}
 
-func (quiet) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}
 
 // peer holds the state of a run: the main session, and the server addresses for opening more sessions.
 type peer struct {
@@ -183,7 +183,7 @@ func (p *peer) deleteAll(path string) error {
 
 func (p *peer) multi() error {
 	create := func(path string, flags int32) *zk.CreateRequest {
-		return &zk.CreateRequest{Path: path, Data: []byte("m"), Acl: anyone, Flags: flags}
+		return &zk.CreateRequest{Path: path, Data: []byte("m"), Acl: openACL, Flags: flags}
 	}
 	set := func(path string, version int32) *zk.SetDataRequest {
 		return &zk.SetDataRequest{Path: path, Data: []byte("n"), Version: version}
@@ -220,7 +220,7 @@ func (p *peer) multi() error {
 }
 
 // fourLetterWords exercises go-zookeeper's support for four-letter words.
-func (p *peer) words() error {
+func (p *peer) fourLetterWords() error {
 	p.printf("ruok: %v", zk.FLWRuok(p.servers, waitTimeout))
 	return nil
 }

@@ -41,7 +41,7 @@ func showStat(s *zk.Stat) string {
 func showEvent(e zk.Event) string { return fmt.Sprintf("%v %s %v", e.Type, e.Path, e.Err) }
 
 func (p *peer) create(label, path, data string, flags int32) {
-	name, err := p.Create(path, []byte(data), flags, anyone)
+	name, err := p.Create(path, []byte(data), flags, openACL)
 	if err == nil {
 		label += " " + name
 	}

@@ -17,14 +17,14 @@ type watches map[string]<-chan zk.Event
 
 // recordFired records which watches have fired. It first triggers a watch of its own and waits for that
 // event, because all earlier events arrive before it.
-func (p *peer) fired(label string, w watches) error {
+func (p *peer) recordFired(label string, w watches) error {
 	p.fences++
 	fence := fmt.Sprintf("/fence-%d", p.fences)
 	_, _, passed, err := p.ExistsW(fence)
 	if err != nil {
 		return err
 	}
-	if _, err := p.Create(fence, nil, zk.FlagEphemeral, anyone); err != nil {
+	if _, err := p.Create(fence, nil, zk.FlagEphemeral, openACL); err != nil {
 		return err
 	}
 	select {
@@ -75,14 +75,14 @@ func (p *peer) watching() error {
 		do           func() error
 	}{
 		{"before creation", "/w", func() error { return nil }},
-		{"creation", "", func() error { return made(p.Create("/w", nil, 0, anyone)) }},
-		{"creation of a child", "/w", func() error { return made(p.Create("/w/c", nil, 0, anyone)) }},
-		{"change", "", func() error { return changed(p.Set("/w", nil, -1)) }},
-		{"a second change", "", func() error { return changed(p.Set("/w", nil, -1)) }},
-		{"change of a child", "/w", func() error { return changed(p.Set("/w/c", nil, -1)) }},
-		{"change by another", "", func() error { return changed(b.Set("/w", nil, -1)) }},
+		{"creation", "", func() error { return createErr(p.Create("/w", nil, 0, openACL)) }},
+		{"creation of a child", "/w", func() error { return createErr(p.Create("/w/c", nil, 0, openACL)) }},
+		{"change", "", func() error { return setErr(p.Set("/w", nil, -1)) }},
+		{"a second change", "", func() error { return setErr(p.Set("/w", nil, -1)) }},
+		{"change of a child", "/w", func() error { return setErr(p.Set("/w/c", nil, -1)) }},
+		{"change by another", "", func() error { return setErr(b.Set("/w", nil, -1)) }},
 		{"deletion of a child", "/w/c", func() error { return p.Delete("/w/c", -1) }},
-		{"an ephemeral of another", "/w/e", func() error { return made(b.Create("/w/e", nil, zk.FlagEphemeral, anyone)) }},
+		{"an ephemeral of another", "/w/e", func() error { return createErr(b.Create("/w/e", nil, zk.FlagEphemeral, openACL)) }},
 		{"the end of its session", "/w/e", func() error { end(); return nil }},
 		{"deletion", "/w", func() error { return p.Delete("/w", -1) }},
 	}
@@ -93,7 +93,7 @@ func (p *peer) watching() error {
 		if err := s.do(); err != nil {
 			return fmt.Errorf("%s: %w", s.label, err)
 		}
-		if err := p.fired(s.label, w); err != nil {
+		if err := p.recordFired(s.label, w); err != nil {
 			return fmt.Errorf("%s: %w", s.label, err)
 		}
 	}
@@ -101,21 +101,21 @@ func (p *peer) watching() error {
 	return nil
 }
 
-func made(_ string, err error) error { return err }
+func createErr(_ string, err error) error { return err }
 
-func changed(_ *zk.Stat, err error) error { return err }
+func setErr(_ *zk.Stat, err error) error { return err }
 
 var guid = regexp.MustCompile("[0-9a-f]{32}")
 
 func (p *peer) protected() error {
-	if _, err := p.Create("/p", nil, 0, anyone); err != nil {
+	if _, err := p.Create("/p", nil, 0, openACL); err != nil {
 		return err
 	}
 	for range 2 {
-		name, err := p.CreateProtectedEphemeralSequential("/p/x-", []byte("v"), anyone)
+		name, err := p.CreateProtectedEphemeralSequential("/p/x-", []byte("v"), openACL)
 		p.result("protected "+guid.ReplaceAllString(name, "GUID"), err)
 	}
-	_, err := p.CreateProtectedEphemeralSequential("/none/x-", nil, anyone)
+	_, err := p.CreateProtectedEphemeralSequential("/none/x-", nil, openACL)
 	p.result("protected without parent", err)
 	return p.deleteAll("/p")
 }
@@ -127,7 +127,7 @@ func (p *peer) locks() error {
 		return err
 	}
 	defer b.Close()
-	first, second := zk.NewLock(p.Conn, "/lock/of/two", anyone), zk.NewLock(b, "/lock/of/two", anyone)
+	first, second := zk.NewLock(p.Conn, "/lock/of/two", openACL), zk.NewLock(b, "/lock/of/two", openACL)
 	p.result("first", first.Lock())
 	p.result("first again", first.Lock())
 	got := make(chan error, 1)

@@ -35,7 +35,7 @@ func Find(ctx context.Context, cfg health.Config) (List, error) {
 	m := health.NewMonitor(cfg)
 	defer m.Close()
 	p := m.Sample(ctx, health.Detail{Clients: true, Holdings: true}).Picture()
-	if err := NoneServes(&p.Sample); err != nil {
+	if err := CheckAnyServing(&p.Sample); err != nil {
 		return List{}, err
 	}
 	list := List{Notes: ClientNotes(p, p)}
@@ -102,7 +102,7 @@ func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
 
 // CheckAnyServing returns an error if no server is serving clients. If the servers failed differently, it
 // prefers "no quorum" as the most informative cause.
-func NoneServes(s *health.Sample) error {
+func CheckAnyServing(s *health.Sample) error {
 	if slices.ContainsFunc(s.Servers, func(x health.Server) bool { return x.Err == nil }) {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // unansweredReason returns why a server did not answer a four-letter word, or "" if no failure was recorded.
-func unanswered(x *health.Server, word string) string {
+func unansweredReason(x *health.Server, word string) string {
 	i := slices.IndexFunc(x.Unseen, func(u health.Unseen) bool { return u.What == word })
 	if i < 0 {
 		return ""
@@ -21,7 +21,7 @@ func unanswered(x *health.Server, word string) string {
 func NotAnswering(p *health.Picture, word string) []string {
 	var all []string
 	for _, x := range p.Servers {
-		if x.Err == nil && unanswered(&x, word) != "" {
+		if x.Err == nil && unansweredReason(&x, word) != "" {
 			all = append(all, x.Address)
 		}
 	}
@@ -30,7 +30,7 @@ func NotAnswering(p *health.Picture, word string) []string {
 
 // NoneAnswers reports whether no server answered a four-letter word.
 func NoneAnswers(p *health.Picture, word string) bool {
-	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unanswered(&x, word) == "" })
+	return !slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err == nil && unansweredReason(&x, word) == "" })
 }
 
 // ClientNotes returns notes about the information missing from a client list. clients is the sample that
@@ -52,7 +52,7 @@ func ClientNotes(clients, holders *health.Picture) []string {
 		}
 		i := slices.IndexFunc(part.picture.Servers, func(x health.Server) bool { return x.Address == servers[0] })
 		x := &part.picture.Servers[i]
-		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unanswered(x, part.word))
+		note := fmt.Sprintf("not seen: the %s of %s (%s: %s)", part.what, strings.Join(servers, ", "), part.word, unansweredReason(x, part.word))
 		if len(x.Behind) == 0 {
 			note += "; --admin-port 8080 asks the AdminServers"
 		}
@@ -68,7 +68,7 @@ func ClientNotes(clients, holders *health.Picture) []string {
 func unlistedWatches(p *health.Picture) int {
 	sum := 0
 	for _, x := range p.Servers {
-		if x.Err != nil || unanswered(&x, "wchc") != "" {
+		if x.Err != nil || unansweredReason(&x, "wchc") != "" {
 			continue
 		}
 		n := int(x.Metrics[health.Watches])

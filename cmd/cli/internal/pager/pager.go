@@ -58,10 +58,10 @@ type pager struct {
 
 	ctx context.Context
 
-	held  bytes.Buffer
-	pipe  *os.File // nil until the program runs
-	ended chan error
-	quit  bool // the program exited before reading all output
+	buffered bytes.Buffer
+	pipe     *os.File // nil until the program runs
+	exited   chan error
+	quit     bool // the program exited before reading all output
 }
 
 func (p *pager) Write(b []byte) (int, error) {
@@ -70,14 +70,14 @@ func (p *pager) Write(b []byte) (int, error) {
 		p.quit = errors.Is(err, syscall.EPIPE)
 		return n, err
 	}
-	p.held.Write(b)
+	p.buffered.Write(b)
 	if p.fits() {
 		return len(b), nil
 	}
 	if err := p.start(); err != nil {
 		return 0, err
 	}
-	_, err := p.Write(p.held.Bytes())
+	_, err := p.Write(p.buffered.Bytes())
 	return len(b), err
 }
 
@@ -86,7 +86,7 @@ var colourSequence = lazyregexp.New("\x1b\\[[0-9;]*m")
 // fits reports whether the window has room for the held output and the next prompt.
 func (p *pager) fits() bool {
 	rows := p.Rows
-	for line := range bytes.Lines(p.held.Bytes()) {
+	for line := range bytes.Lines(p.buffered.Bytes()) {
 		width := render.Width(string(colourSequence().ReplaceAll(line, nil)))
 		rows -= 1 + max(0, width-1)/p.Columns
 		if rows <= 0 {
@@ -101,21 +101,21 @@ func (p *pager) start() error {
 	if err != nil {
 		return err
 	}
-	p.pipe, p.ended = w, make(chan error, 1)
+	p.pipe, p.exited = w, make(chan error, 1)
 	run := runner.Command{Argv: []string{"sh", "-c", p.Command}, Stdin: r, Stdout: p.Out, Stderr: p.Err, SuspendSignals: p.SuspendSignals}
 	go func() { // returns when the program exits; close waits for that
 		_, err := runner.Run(p.ctx, run, nil) // the pager's exit code does not affect the command
 		_ = r.Close()
-		p.ended <- err
+		p.exited <- err
 	}()
 	return nil
 }
 
 func (p *pager) close() error {
 	if p.pipe == nil {
-		_, err := p.held.WriteTo(p.Out)
+		_, err := p.buffered.WriteTo(p.Out)
 		return err
 	}
 	_ = p.pipe.Close() // nothing is buffered
-	return <-p.ended
+	return <-p.exited
 }

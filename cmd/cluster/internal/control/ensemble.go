@@ -14,20 +14,20 @@ import (
 )
 
 // operationTimeout limits each operation that involves the servers.
-const patience = 3 * time.Minute
+const operationTimeout = 3 * time.Minute
 
 // ensemble is a temporary cluster. It never outlives this process.
 type ensemble struct {
-	cluster *localcluster.Cluster
-	servers []string
-	seeded  bool
-	super   string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if seeded
-	admin   *ops.Conn // opened on demand by asAdmin
-	faultBy *scope    // the scope that injected server faults, or nil
+	cluster    *localcluster.Cluster
+	servers    []string
+	seeded     bool
+	super      string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if seeded
+	admin      *ops.Conn // opened on demand by asAdmin
+	faultOwner *scope    // the scope that injected server faults, or nil
 }
 
-func (d *dialogue) up(ctx context.Context, r *request) (fields, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *controller) up(ctx context.Context, r *request) (fields, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	tick, err := r.Tick.duration("tick", 0)
 	if err != nil {
@@ -45,7 +45,7 @@ func (d *dialogue) up(ctx context.Context, r *request) (fields, error) {
 	case *r.Seed == "" || *r.Seed == "-":
 		return nil, usageErrorf("seed is %q: want a file, a folder, CONTEXT:/PATH or disk:DIR", *r.Seed)
 	case isMissingFile(*r.Seed):
-		return nil, &problem{Code: exit.NotFound, Message: "the seed " + *r.Seed + ": no such file or folder"}
+		return nil, &replyError{Code: exit.NotFound, Message: "the seed " + *r.Seed + ": no such file or folder"}
 	default:
 		source, err := d.OpenSeed(ctx, *r.Seed, &wanted)
 		if err != nil {
@@ -71,22 +71,22 @@ func isMissingFile(seed string) bool {
 	return err != nil
 }
 
-func (d *dialogue) down(ctx context.Context, r *request) (fields, error) {
+func (d *controller) down(ctx context.Context, r *request) (fields, error) {
 	if _, err := d.ensembles.get("ensemble", r.Ensemble); err != nil {
 		return nil, err
 	}
 	return nil, d.removeEnsemble(ctx, r.Ensemble)
 }
 
-func (d *dialogue) removeEnsembles(ctx context.Context) (err error) {
+func (d *controller) removeEnsembles(ctx context.Context) (err error) {
 	for id := range d.ensembles.items {
 		err = errors.Join(err, d.removeEnsemble(ctx, id))
 	}
 	return err
 }
 
-func (d *dialogue) removeEnsemble(ctx context.Context, id int64) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *controller) removeEnsemble(ctx context.Context, id int64) error {
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	e := d.ensembles.items[id]
 	delete(d.ensembles.items, id)

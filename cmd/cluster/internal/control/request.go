@@ -29,28 +29,28 @@ const Synopsis = `  up [size] [tick] [engine] [seed]    start an ensemble
 
 type operation struct {
 	required, optional string // space-separated field names
-	run                func(*dialogue, context.Context, *request) (fields, error)
+	run                func(*controller, context.Context, *request) (fields, error)
 }
 
 var operations = map[string]operation{
-	"up":         {"", "size tick engine seed", (*dialogue).up},
-	"down":       {"ensemble", "", (*dialogue).down},
-	"open":       {"ensemble", "chroot", (*dialogue).open},
-	"fault":      {"scope rule", "optional", (*dialogue).addRule},
-	"await":      {"fault", "timeout", (*dialogue).awaitRule},
-	"remove":     {"fault", "optional", (*dialogue).removeRule},
-	"kill":       {"scope servers", "", (*dialogue).changeServers},
-	"start":      {"scope servers", "", (*dialogue).changeServers},
-	"restart":    {"scope servers", "", (*dialogue).changeServers},
-	"pause":      {"scope servers", "", (*dialogue).changeServers},
-	"resume":     {"scope servers", "", (*dialogue).changeServers},
-	"isolate":    {"scope servers", "", (*dialogue).changeServers},
-	"heal":       {"scope", "", (*dialogue).changeServers},
-	"expire":     {"scope", "session path", (*dialogue).disturbSessions},
-	"disconnect": {"scope", "session path", (*dialogue).disturbSessions},
-	"trace":      {"scope", "after", (*dialogue).trace},
-	"verdict":    {"scope", "", (*dialogue).verdict},
-	"close":      {"scope", "", (*dialogue).closeScope},
+	"up":         {"", "size tick engine seed", (*controller).up},
+	"down":       {"ensemble", "", (*controller).down},
+	"open":       {"ensemble", "chroot", (*controller).open},
+	"fault":      {"scope rule", "optional", (*controller).addRule},
+	"await":      {"fault", "timeout", (*controller).awaitRule},
+	"remove":     {"fault", "optional", (*controller).removeRule},
+	"kill":       {"scope servers", "", (*controller).changeServers},
+	"start":      {"scope servers", "", (*controller).changeServers},
+	"restart":    {"scope servers", "", (*controller).changeServers},
+	"pause":      {"scope servers", "", (*controller).changeServers},
+	"resume":     {"scope servers", "", (*controller).changeServers},
+	"isolate":    {"scope servers", "", (*controller).changeServers},
+	"heal":       {"scope", "", (*controller).changeServers},
+	"expire":     {"scope", "session path", (*controller).injectSessionFault},
+	"disconnect": {"scope", "session path", (*controller).injectSessionFault},
+	"trace":      {"scope", "after", (*controller).trace},
+	"verdict":    {"scope", "", (*controller).verdict},
+	"close":      {"scope", "", (*controller).closeScope},
 }
 
 // request has the fields of all operations. A field that is null counts as absent.
@@ -62,18 +62,18 @@ type request struct {
 	Scope    int64 `json:"scope"`
 	Fault    int64 `json:"fault"`
 
-	Size     *int    `json:"size"`
-	Tick     word    `json:"tick"`
-	Engine   string  `json:"engine"`
-	Seed     *string `json:"seed"`
-	Chroot   *bool   `json:"chroot"`
-	Rule     string  `json:"rule"`
-	Optional bool    `json:"optional"`
-	Timeout  word    `json:"timeout"`
-	Servers  []word  `json:"servers"`
-	Session  *string `json:"session"`
-	Path     *string `json:"path"`
-	After    int64   `json:"after"`
+	Size     *int             `json:"size"`
+	Tick     stringOrNumber   `json:"tick"`
+	Engine   string           `json:"engine"`
+	Seed     *string          `json:"seed"`
+	Chroot   *bool            `json:"chroot"`
+	Rule     string           `json:"rule"`
+	Optional bool             `json:"optional"`
+	Timeout  stringOrNumber   `json:"timeout"`
+	Servers  []stringOrNumber `json:"servers"`
+	Session  *string          `json:"session"`
+	Path     *string          `json:"path"`
+	After    int64            `json:"after"`
 }
 
 // fieldTypes describes field types for error messages. Fields that are not listed are strings.
@@ -84,17 +84,17 @@ var fieldTypes = map[string]string{
 
 // stringOrNumber is a JSON string or number. For any other value it holds the raw JSON, which is rejected
 // where the field is used.
-type word string
+type stringOrNumber string
 
-func (w *word) UnmarshalJSON(text []byte) error {
+func (w *stringOrNumber) UnmarshalJSON(text []byte) error {
 	if json.Unmarshal(text, (*string)(w)) != nil {
-		*w = word(text)
+		*w = stringOrNumber(text)
 	}
 	return nil
 }
 
 // duration parses a duration such as "200ms", or a number of seconds. It returns absent if w is empty.
-func (w word) duration(field string, absent time.Duration) (time.Duration, error) {
+func (w stringOrNumber) duration(field string, absent time.Duration) (time.Duration, error) {
 	if w == "" {
 		return absent, nil
 	}

@@ -23,21 +23,21 @@ type scopeRule struct {
 	scope *scope
 }
 
-func (d *dialogue) addRule(_ context.Context, r *request) (fields, error) {
+func (d *controller) addRule(_ context.Context, r *request) (fields, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
 	rule, err := s.proxy.Add(r.Rule, r.Optional)
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
-		return nil, &problem{Code: exit.Usage, Message: fmt.Sprintf("the rule %q: %s", r.Rule, bad.Reason), Hint: "for example: " + bad.Example}
+		return nil, &replyError{Code: exit.Usage, Message: fmt.Sprintf("the rule %q: %s", r.Rule, bad.Reason), Hint: "for example: " + bad.Example}
 	}
 	id := d.faults.add(&scopeRule{rule, s})
 	s.faults = append(s.faults, id)
 	return fields{"fault": id}, nil
 }
 
-func (d *dialogue) awaitRule(ctx context.Context, r *request) (fields, error) {
+func (d *controller) awaitRule(ctx context.Context, r *request) (fields, error) {
 	rule, err := d.faults.get("fault", r.Fault)
 	if err != nil {
 		return nil, err
@@ -49,17 +49,17 @@ func (d *dialogue) awaitRule(ctx context.Context, r *request) (fields, error) {
 	select {
 	case d.waitSlots <- struct{}{}:
 	default:
-		return nil, &problem{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxWaits)}
+		return nil, &replyError{Code: exit.NotNow, Message: fmt.Sprintf("%d requests are waiting already", maxWaits)}
 	}
 	d.waits.Go(func() { // exits at the latest when the scope is closed
-		err := rule.Wait(rule.scope.waiting, limit)
+		err := rule.Wait(rule.scope.waitCtx, limit)
 		d.reply(ctx, r.ID, rule.counts(), err)
 		<-d.waitSlots
 	})
 	return nil, errRepliesLater
 }
 
-func (d *dialogue) removeRule(_ context.Context, r *request) (fields, error) {
+func (d *controller) removeRule(_ context.Context, r *request) (fields, error) {
 	rule, err := d.faults.get("fault", r.Fault)
 	if err != nil {
 		return nil, err

@@ -16,10 +16,10 @@ import (
 )
 
 // maxHistory is the number of recent server and session faults that a report lists.
-const keptHistory = 20
+const maxHistory = 20
 
 // errClosed is the reply to await requests that are still pending when their scope is closed.
-var errClosed = &problem{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
+var errClosed = &replyError{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
 
 // scope is one test's view of an ensemble: a chroot, a proxy and the injected faults.
 type scope struct {
@@ -30,12 +30,12 @@ type scope struct {
 	faults   []int64  // IDs of the scope's rules
 	history  []string // server and session faults, for the report
 
-	waiting  context.Context
-	endWaits context.CancelCauseFunc
+	waitCtx     context.Context
+	cancelWaits context.CancelCauseFunc
 }
 
-func (d *dialogue) open(parent context.Context, r *request) (fields, error) {
-	ctx, cancel := context.WithTimeout(parent, patience)
+func (d *controller) open(parent context.Context, r *request) (fields, error) {
+	ctx, cancel := context.WithTimeout(parent, operationTimeout)
 	defer cancel()
 	e, err := d.ensembles.get("ensemble", r.Ensemble)
 	if err != nil {
@@ -45,8 +45,8 @@ func (d *dialogue) open(parent context.Context, r *request) (fields, error) {
 	switch {
 	case err != nil:
 		return nil, usageErrorf("%v", err)
-	case e.faultBy != nil:
-		return nil, sharedEnsemble(fmt.Sprintf("scope %d has disturbed the servers of this ensemble, and is still open", e.faultBy.id))
+	case e.faultOwner != nil:
+		return nil, sharedEnsembleError(fmt.Sprintf("scope %d has disturbed the servers of this ensemble, and is still open", e.faultOwner.id))
 	case e.seeded && r.Chroot != nil && *r.Chroot:
 		return nil, usageErrorf("a chroot would hide the seed of this ensemble")
 	}
@@ -60,7 +60,7 @@ func (d *dialogue) open(parent context.Context, r *request) (fields, error) {
 	if s.proxy, err = fixture.Start(e.servers, s.chroot, seed); err != nil {
 		return nil, err
 	}
-	s.waiting, s.endWaits = context.WithCancelCause(parent)
+	s.waitCtx, s.cancelWaits = context.WithCancelCause(parent)
 	s.id = d.scopes.add(s)
 	connect, direct := strings.Join(s.proxy.Addresses(), ",")+s.chroot, strings.Join(e.servers, ",")+s.chroot
 	env := map[string]string{target.EnvDirect: direct}
@@ -79,7 +79,7 @@ func (s *scope) createChroot(ctx context.Context) error {
 	})
 }
 
-func (d *dialogue) scopesOn(e *ensemble) (all []*scope) {
+func (d *controller) scopesOn(e *ensemble) (all []*scope) {
 	for _, s := range d.scopes.items {
 		if s.ensemble == e {
 			all = append(all, s)
@@ -89,10 +89,10 @@ func (d *dialogue) scopesOn(e *ensemble) (all []*scope) {
 }
 
 func (s *scope) addToHistory(format string, args ...any) {
-	s.history = append(s.history[max(0, len(s.history)+1-keptHistory):], fmt.Sprintf(format, args...))
+	s.history = append(s.history[max(0, len(s.history)+1-maxHistory):], fmt.Sprintf(format, args...))
 }
 
-func (d *dialogue) trace(_ context.Context, r *request) (fields, error) {
+func (d *controller) trace(_ context.Context, r *request) (fields, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
@@ -102,7 +102,7 @@ func (d *dialogue) trace(_ context.Context, r *request) (fields, error) {
 	return fields{"records": records, "next": next}, err
 }
 
-func (d *dialogue) verdict(_ context.Context, r *request) (fields, error) {
+func (d *controller) verdict(_ context.Context, r *request) (fields, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
@@ -112,7 +112,7 @@ func (d *dialogue) verdict(_ context.Context, r *request) (fields, error) {
 
 func (s *scope) verdict() fields {
 	unfired := []string{}
-	for _, err := range s.proxy.Judge() {
+	for _, err := range s.proxy.VerifyFired() {
 		unfired = append(unfired, err.Error())
 	}
 	var report strings.Builder
@@ -122,8 +122,8 @@ func (s *scope) verdict() fields {
 	return fields{"unfired": unfired, "report": report.String() + s.proxy.Report()}
 }
 
-func (d *dialogue) closeScope(ctx context.Context, r *request) (fields, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *controller) closeScope(ctx context.Context, r *request) (fields, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
@@ -138,8 +138,8 @@ func (d *dialogue) closeScope(ctx context.Context, r *request) (fields, error) {
 }
 
 // dropScope releases the scope's resources in this process. It does not change the ensemble.
-func (d *dialogue) dropScope(s *scope) {
-	s.endWaits(errClosed)
+func (d *controller) dropScope(s *scope) {
+	s.cancelWaits(errClosed)
 	s.proxy.Close()
 	delete(d.scopes.items, s.id)
 	for _, id := range s.faults {
@@ -151,8 +151,8 @@ func (d *dialogue) dropScope(s *scope) {
 // deletes its chroot.
 func (s *scope) cleanUp(ctx context.Context) error {
 	e := s.ensemble
-	if e.faultBy == s {
-		e.faultBy = nil
+	if e.faultOwner == s {
+		e.faultOwner = nil
 		if err := e.repair(ctx); err != nil {
 			return err
 		}

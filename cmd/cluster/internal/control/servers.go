@@ -29,12 +29,12 @@ var serverChanges = map[string]serverChange{
 	}, false},
 }
 
-func sharedEnsemble(message string) error {
-	return &problem{Code: exit.NotNow, Message: message, Hint: "tests that run at the same time and disturb servers need an ensemble each: send another up"}
+func sharedEnsembleError(message string) error {
+	return &replyError{Code: exit.NotNow, Message: message, Hint: "tests that run at the same time and disturb servers need an ensemble each: send another up"}
 }
 
-func (d *dialogue) changeServers(ctx context.Context, r *request) (fields, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *controller) changeServers(ctx context.Context, r *request) (fields, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
@@ -42,7 +42,7 @@ func (d *dialogue) changeServers(ctx context.Context, r *request) (fields, error
 	}
 	e, change := s.ensemble, serverChanges[r.Op]
 	if change.isFault && len(d.scopesOn(e)) > 1 {
-		return nil, sharedEnsemble(r.Op + " would disturb another scope that is open on this ensemble")
+		return nil, sharedEnsembleError(r.Op + " would disturb another scope that is open on this ensemble")
 	}
 	selectors := make([]string, len(r.Servers))
 	for i, server := range r.Servers {
@@ -54,7 +54,7 @@ func (d *dialogue) changeServers(ctx context.Context, r *request) (fields, error
 	}
 	if change.isFault {
 		e.closeAdmin()
-		e.faultBy = s
+		e.faultOwner = s
 	}
 	after, err := change.apply(e.cluster, ctx, selectors)
 	if err != nil {
@@ -62,7 +62,7 @@ func (d *dialogue) changeServers(ctx context.Context, r *request) (fields, error
 	}
 	line, hit := strings.TrimSpace(r.Op+" "+strings.Join(selectors, " ")), changedServers(before.Nodes, after.Nodes)
 	if change.isFault && len(hit) == 0 {
-		return nil, &problem{Code: exit.NotFound, Message: fmt.Sprintf("%s has changed no server; the ensemble has %d", line, len(e.servers))}
+		return nil, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("%s has changed no server; the ensemble has %d", line, len(e.servers))}
 	}
 	s.addToHistory("%s: servers %v", line, hit)
 	return fields{"servers": hit}, nil

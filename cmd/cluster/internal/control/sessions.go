@@ -14,10 +14,10 @@ import (
 
 // equivalentRules maps operations that need embedded servers to proxy rules that have the same effect on any
 // engine.
-var insteadOnApache = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
+var equivalentRules = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
 
-func (d *dialogue) disturbSessions(ctx context.Context, r *request) (fields, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *controller) injectSessionFault(ctx context.Context, r *request) (fields, error) {
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
@@ -37,13 +37,13 @@ func (d *dialogue) disturbSessions(ctx context.Context, r *request) (fields, err
 		case err == nil:
 			hit = append(hit, fmt.Sprintf("%#x", uint64(session)))
 		case errors.Is(err, localcluster.ErrNotForEngine):
-			return nil, &problem{Code: exit.Unavailable, Message: r.Op + " needs embedded servers", Hint: "add the rule: " + insteadOnApache[r.Op]}
+			return nil, &replyError{Code: exit.Unavailable, Message: r.Op + " needs embedded servers", Hint: "add the rule: " + equivalentRules[r.Op]}
 		case !errors.Is(err, localcluster.ErrNoSession) || r.Session != nil || r.Path != nil:
 			return nil, err
 		}
 	}
 	if hit == nil {
-		return nil, &problem{Code: exit.NotFound, Message: r.Op + ": no client has a session through the proxy of this test"}
+		return nil, &replyError{Code: exit.NotFound, Message: r.Op + ": no client has a session through the proxy of this test"}
 	}
 	s.addToHistory("%s: sessions %v", r.Op, hit)
 	return fields{"sessions": hit}, nil
@@ -87,9 +87,9 @@ func (s *scope) ownerOf(ctx context.Context, path string) (int64, error) {
 	case err != nil:
 		return 0, err
 	case !exists:
-		return 0, &problem{Code: exit.NotFound, Message: path + ": no such znode"}
+		return 0, &replyError{Code: exit.NotFound, Message: path + ": no such znode"}
 	case stat.EphemeralOwner == 0:
-		return 0, &problem{Code: exit.NotFound, Message: path + " is no ephemeral znode"}
+		return 0, &replyError{Code: exit.NotFound, Message: path + " is no ephemeral znode"}
 	}
 	return stat.EphemeralOwner, nil
 }

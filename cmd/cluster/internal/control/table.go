@@ -27,7 +27,7 @@ func (t *table[T]) get(kind string, id int64) (T, error) {
 	case ok:
 		return item, nil
 	case id > 0 && id <= t.last:
-		return item, &problem{Code: exit.NotFound, Message: fmt.Sprintf("%s %d has ended", kind, id)}
+		return item, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("%s %d has ended", kind, id)}
 	}
-	return item, &problem{Code: exit.NotFound, Message: fmt.Sprintf("there is no %s %d", kind, id)}
+	return item, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("there is no %s %d", kind, id)}
 }

@@ -17,7 +17,7 @@ const (
 	wavePause = time.Second
 	// maxWaveSessions limits the sessions remembered per wave. A second event for a remembered session starts
 	// a new wave.
-	knownSessions = 64
+	maxWaveSessions = 64
 )
 
 // waves groups watch events by the change that caused them. It is a fixed-size hash table in which colliding
@@ -50,7 +50,7 @@ func (all *waves) add(n *traffic.Notification) herds {
 	if w.key != key || w.zxid != n.Zxid || n.Time.Sub(w.last) > wavePause || slices.Contains(w.sessions, n.Session) {
 		*w = wave{key: key, zxid: n.Zxid, sessions: w.sessions[:0]}
 	}
-	if len(w.sessions) < knownSessions {
+	if len(w.sessions) < maxWaveSessions {
 		w.sessions = append(w.sessions, n.Session)
 	}
 	w.last = n.Time

@@ -13,7 +13,7 @@ const MinRepeats = 10
 
 // readCache remembers the last result for each session, operation and path. Colliding entries evict each
 // other. This bounds memory, and can cause false negatives but no false positives.
-type reads [1 << 16]struct {
+type readCache [1 << 16]struct {
 	key, digest uint64
 	last        time.Duration // since the summary began
 	repeats     int64
@@ -34,7 +34,7 @@ func (p *polls) merge(from polls) {
 var seed = maphash.MakeSeed()
 
 // add records a read and returns the polls to add to the statistics.
-func (r *reads) add(session int64, s *traffic.Step, at time.Duration) (found polls) {
+func (r *readCache) add(session int64, s *traffic.Step, at time.Duration) (found polls) {
 	key := maphash.Comparable(seed, struct {
 		session int64
 		op      wire.Op

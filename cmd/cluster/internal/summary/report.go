@@ -65,7 +65,7 @@ type Herd struct {
 	Largest int64 `json:"most_sessions"`
 }
 
-func (c *counters) figures() Figures {
+func (c *counters) metrics() Figures {
 	l := &c.latencies
 	return Figures{c.count, maps.Clone(c.errors), c.sent, c.received, milliseconds(l.quantile(0.5)), milliseconds(l.quantile(0.99)), milliseconds(l.longest)}
 }
@@ -76,7 +76,7 @@ func (s *Summary) Report() Report {
 	defer s.mu.Unlock()
 	r := Report{
 		Type: "summary", Seconds: float64(time.Since(s.began).Milliseconds()) / 1000, Sessions: s.sessions, Events: s.events,
-		Total: s.total.figures(), Rows: []Row{}, Polling: []Polling{}, Herds: []Herd{},
+		Total: s.total.metrics(), Rows: []Row{}, Polling: []Polling{}, Herds: []Herd{},
 	}
 	for pattern, rows := range s.patterns.All() {
 		r.add(pattern, *rows)
@@ -91,7 +91,7 @@ func (s *Summary) Report() Report {
 func (r *Report) add(pattern string, all rows) {
 	for _, row := range all {
 		subject := Subject{row.name(), pattern}
-		r.Rows = append(r.Rows, Row{subject, row.figures()})
+		r.Rows = append(r.Rows, Row{subject, row.metrics()})
 		if p := row.polls; p.count > 0 {
 			r.Polling = append(r.Polling, Polling{subject, p.count, milliseconds(p.pauses / time.Duration(p.count))})
 		}

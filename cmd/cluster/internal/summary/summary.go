@@ -20,11 +20,11 @@ type Summary struct {
 	began time.Time
 
 	mu               sync.Mutex
-	patterns         *pathstats.Folder[rows]
+	patterns         *pathstats.Aggregator[rows]
 	pathless         rows
 	total            counters // totals over all requests
 	sessions, events int64
-	reads            reads
+	reads            readCache
 	waves            waves
 }
 
@@ -69,14 +69,14 @@ type row struct {
 	counters
 }
 
-func (all *rows) of(o operation) *counters {
+func (all *rows) getOrAdd(o operation) *counters {
 	for _, r := range *all {
 		if r.operation == o {
 			return &r.counters
 		}
 	}
 	if len(*all) >= maxRows && o != (operation{}) {
-		return all.of(operation{})
+		return all.getOrAdd(operation{})
 	}
 	r := &row{operation: o}
 	*all = append(*all, r)
@@ -85,7 +85,7 @@ func (all *rows) of(o operation) *counters {
 
 func mergeRows(into, from *rows) {
 	for _, r := range *from {
-		into.of(r.operation).merge(&r.counters)
+		into.getOrAdd(r.operation).merge(&r.counters)
 	}
 }
 
@@ -136,12 +136,12 @@ func (s *Summary) Add(event traffic.Event) {
 		s.addRequest(e)
 	case *traffic.Notification:
 		s.events++
-		c := s.at(e.Path, operation{kind: kindEvent, event: e.Type})
+		c := s.countersFor(e.Path, operation{kind: kindEvent, event: e.Type})
 		c.count, c.received = c.count+1, c.received+int64(e.Received)
 		c.herds.merge(s.waves.add(e))
 	case *traffic.Word: // servers also count four-letter words as requests
 		s.total.count++
-		s.pathless.of(operation{kind: kindWord, word: e.Word}).count++
+		s.pathless.getOrAdd(operation{kind: kindWord, word: e.Word}).count++
 	case *traffic.SessionChange:
 		if e.State == traffic.Opened {
 			s.sessions++
@@ -164,7 +164,7 @@ func (s *Summary) addRequest(r *traffic.Request) {
 }
 
 func (s *Summary) addStep(r *traffic.Request, step *traffic.Step, o operation, sent, received int) {
-	c := s.at(step.Path, o)
+	c := s.countersFor(step.Path, o)
 	c.addStep(r, step, sent, received)
 	if traffic.IsRead(step.Op) && !r.Lost {
 		c.polls.merge(s.reads.add(r.Session, step, r.Time.Sub(s.began)))
@@ -172,9 +172,9 @@ func (s *Summary) addStep(r *traffic.Request, step *traffic.Step, o operation, s
 }
 
 // countersFor returns the counters for a path and operation. The pointer is valid only until the next call.
-func (s *Summary) at(path string, o operation) *counters {
+func (s *Summary) countersFor(path string, o operation) *counters {
 	if !strings.HasPrefix(path, "/") {
-		return s.pathless.of(o)
+		return s.pathless.getOrAdd(o)
 	}
-	return s.patterns.At(path).of(o)
+	return s.patterns.At(path).getOrAdd(o)
 }

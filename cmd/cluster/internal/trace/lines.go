@@ -14,7 +14,7 @@ type line = traffic.Line
 func sizeText(n int) string { return render.Size(n).Text(true) }
 
 func lines(events iter.Seq[traffic.Event], terminal bool) render.View {
-	view := render.Stream[line]{Columns: tabbed, Events: func(yield func(line, error) bool) {
+	view := render.Stream[line]{Columns: pipedColumns, Events: func(yield func(line, error) bool) {
 		for e := range events {
 			for _, l := range traffic.Lines(e, sizeText) {
 				if !yield(l, nil) {
@@ -31,7 +31,7 @@ func lines(events iter.Seq[traffic.Event], terminal bool) render.View {
 
 // pipedColumns are the columns used when the output is not a terminal. They still escape control characters,
 // because logs are later read in a terminal.
-var tabbed = []render.Column[line]{
+var pipedColumns = []render.Column[line]{
 	{Name: "time", Cell: func(l line) any { return l.Time }},
 	{Name: "session", Cell: func(l line) any { return l.SessionName() }},
 	{Name: "operation", Cell: func(l line) any { return l.Op }},

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxWaitingBytes = 32 << 20
+	maxQueuedBytes = 32 << 20
 	// batchBytes is below the size of an atomic pipe write, so that the child command's output does not
 	// appear in the middle of a trace line.
 	batchBytes = 2 << 10
@@ -24,14 +24,14 @@ const (
 // Trace writes events from a goroutine of its own.
 type Trace struct {
 	printer render.Printer
-	slow    func()
+	onDrop  func()
 
-	queue   chan queued
-	waiting atomic.Int64 // bytes in the queue
-	dropped atomic.Int64 // events dropped since the last queued event
-	pending atomic.Int64 // events that have been neither written nor counted in a written gap
-	done    chan struct{}
-	err     error // set before done is closed
+	queue       chan queued
+	queuedBytes atomic.Int64 // bytes in the queue
+	dropped     atomic.Int64 // events dropped since the last queued event
+	pending     atomic.Int64 // events that have been neither written nor counted in a written gap
+	done        chan struct{}
+	err         error // set before done is closed
 }
 
 type queued struct {
@@ -41,7 +41,7 @@ type queued struct {
 
 // Start starts a trace. slow is called when the first event is dropped, and must not block.
 func Start(p render.Printer, slow func()) *Trace {
-	t := &Trace{printer: p, slow: sync.OnceFunc(slow), queue: make(chan queued, maxWaitingBytes/traffic.EventBytes), done: make(chan struct{})}
+	t := &Trace{printer: p, onDrop: sync.OnceFunc(slow), queue: make(chan queued, maxQueuedBytes/traffic.EventBytes), done: make(chan struct{})}
 	go func() { // exits when the queue is closed or a write fails
 		defer close(t.done)
 		t.err = t.print()
@@ -62,11 +62,11 @@ func (t *Trace) Add(e traffic.Event) {
 	t.pending.Add(1)
 	// After a drop, keep dropping until the queue is half empty. Without this hysteresis, gaps and events
 	// would alternate.
-	room, size := int64(maxWaitingBytes), traffic.SizeOf(e)
+	room, size := int64(maxQueuedBytes), traffic.SizeOf(e)
 	if t.dropped.Load() > 0 {
 		room /= 2
 	}
-	if waiting := t.waiting.Load(); waiting > 0 && waiting+size > room {
+	if waiting := t.queuedBytes.Load(); waiting > 0 && waiting+size > room {
 		t.drop(1)
 		return
 	}
@@ -88,7 +88,7 @@ func (t *Trace) hides(e traffic.Event) bool {
 func (t *Trace) enqueue(e traffic.Event, size int64) bool {
 	select {
 	case t.queue <- queued{e, size}:
-		t.waiting.Add(size)
+		t.queuedBytes.Add(size)
 		return true
 	default:
 		return false
@@ -97,7 +97,7 @@ func (t *Trace) enqueue(e traffic.Event, size int64) bool {
 
 func (t *Trace) drop(events int64) {
 	t.dropped.Add(events)
-	t.slow()
+	t.onDrop()
 }
 
 func gapOf(events int64) *traffic.Gap {
@@ -131,7 +131,7 @@ func (t *Trace) print() error {
 	}
 	events := func(yield func(traffic.Event) bool) {
 		for q := range t.queue {
-			t.waiting.Add(-q.size)
+			t.queuedBytes.Add(-q.size)
 			if gap, ok := q.event.(*traffic.Gap); ok {
 				batched += gap.Events
 			} else {

@@ -19,7 +19,7 @@ func TestSlowReaderLosesEventsAndIsToldHowMany(t *testing.T) {
 	trace := Start(render.Printer{Out: w, Format: "text"}, func() { notices++ })
 	const n = 1000
 	// The value takes room in the queue. Text shows only its beginning.
-	event := &traffic.Request{Step: traffic.Step{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxWaitingBytes/100)}}
+	event := &traffic.Request{Step: traffic.Step{Op: wire.OpGetData, Path: "/a", Value: make([]byte, maxQueuedBytes/100)}}
 	for range n { // nobody reads: this returns only if Add never waits
 		trace.Add(event)
 	}

@@ -41,16 +41,16 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 				return
 			}
 			wait = positionInterval
-			place, since := r.place(ctx, conn)
+			position, since := r.position(ctx, conn)
 			switch {
-			case place == "" || (place == shown && !onTerminal):
+			case position == "" || (position == shown && !onTerminal):
 			case onTerminal:
-				line := []rune(fmt.Sprintf("%s, there for %v", place, time.Since(since).Round(time.Second)))
+				line := []rune(fmt.Sprintf("%s, there for %v", position, time.Since(since).Round(time.Second)))
 				fmt.Fprint(c.Terminal, "\r\x1b[K"+render.Escape(string(line[:min(len(line), maxLine)])))
-				shown = place
+				shown = position
 			default:
-				c.Notice(place)
-				shown = place
+				c.Notice(position)
+				shown = position
 			}
 		}
 	})
@@ -62,14 +62,14 @@ func (r *Request) showPosition(c Client, conn *ops.Conn) (hide func()) {
 
 // position describes the session's position in the first queue in which it is waiting. It ignores errors,
 // which the lock request reports.
-func (r *Request) place(ctx context.Context, conn *ops.Conn) (place string, since time.Time) {
+func (r *Request) position(ctx context.Context, conn *ops.Conn) (position string, since time.Time) {
 	for _, path := range r.Paths {
 		queue, err := r.Resource.queue(ctx, conn, path)
 		if err != nil {
 			break
 		}
-		if place, since := placeIn(queue, conn.SessionID()); place != "" {
-			return path + ": " + place, since
+		if position, since := positionIn(queue, conn.SessionID()); position != "" {
+			return path + ": " + position, since
 		}
 	}
 	return "", since
@@ -77,7 +77,7 @@ func (r *Request) place(ctx context.Context, conn *ops.Conn) (place string, sinc
 
 // positionIn describes a session's position in a queue, and returns when the first client joined the queue.
 // The description is "" if the session is not waiting.
-func placeIn(queue []recipes.Queued, session int64) (place string, since time.Time) {
+func positionIn(queue []recipes.Queued, session int64) (position string, since time.Time) {
 	i := slices.IndexFunc(queue, func(q recipes.Queued) bool { return q.Stat.EphemeralOwner == session })
 	if i < 1 || queue[i].First {
 		return "", since

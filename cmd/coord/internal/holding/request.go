@@ -62,7 +62,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	}
 	wasHeld, err := r.whileHeld(ctx, c, func() { ready("waiting for") }, func(conn *ops.Conn, held *recipes.Held) (err error) {
 		ready("holding")
-		running, stop := r.Resource.term(ctx, conn, held)
+		running, stop := r.Resource.runContext(ctx, conn, held)
 		defer stop()
 		out, err = held.Run(running, cmd)
 		switch {
@@ -102,7 +102,7 @@ func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work f
 		if sessions++; r.Try && sessions > maxTrySessions {
 			return errtext.New(session.ErrCutAtWrite, "the session was lost %d times while requesting %s", maxTrySessions, r.Resource.Name)
 		}
-		if why := session.WhyShort(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
+		if why := session.TimeoutWarning(c.AskedTimeout, conn.SessionTimeout()); why != "" && sessions == 1 {
 			c.Notice(why)
 		}
 		onWait()

@@ -18,13 +18,13 @@ type Resource struct {
 	acquire func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error)
 	// queue returns a holder, and then the waiters.
 	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
-	// term returns the context of the holder's command.
-	term func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
+	// runContext returns the context of the holder's command.
+	runContext func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
 }
 
 // Lock returns the resource that consists of the locks at all of a request's paths.
 func Lock() Resource {
-	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Contenders, term: unlimited}
+	return Resource{Name: "the lock", acquire: recipes.AcquireAll, queue: recipes.Contenders, runContext: sameContext}
 }
 
 // Permit returns the resource for one permit of a semaphore with the given size.
@@ -33,7 +33,7 @@ func Permit(permits int) Resource {
 	acquire := func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error) {
 		return request.Acquire(ctx, conn, paths[0], opts)
 	}
-	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, term: unlimited}
+	return Resource{Name: "a permit", acquire: acquire, queue: permitQueue, runContext: sameContext}
 }
 
 // Leadership returns the resource for an election. The leader's command is cancelled when the leader is asked
@@ -42,10 +42,10 @@ func Leadership() Resource {
 	term := func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func()) {
 		return election.Term(ctx, conn, held.Node())
 	}
-	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Contenders, term: term}
+	return Resource{Name: "leadership", acquire: acquireLeadership, queue: recipes.Contenders, runContext: term}
 }
 
-func unlimited(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {
+func sameContext(ctx context.Context, _ *ops.Conn, _ *recipes.Held) (context.Context, func()) {
 	return ctx, func() {}
 }
 

@@ -54,7 +54,7 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	defer end(nil)
 	first, failed := make(chan *ops.Conn, 1), make(chan error, 1)
 	go func() { // ends when the member leaves; waited for below
-		err := m.stayBesideCommand(staying, func(conn *ops.Conn) {
+		err := m.stayWhileRunning(staying, func(conn *ops.Conn) {
 			select {
 			case first <- conn:
 			default: // the command runs already
@@ -78,10 +78,10 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 
 // stayWhileRunning is like Stay, but calls start when the command may start. After the first successful join
 // it retries all errors, because the command keeps running.
-func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)) error {
+func (m Membership) stayWhileRunning(ctx context.Context, start func(*ops.Conn)) error {
 	defer m.Sessions.Close()
 	onSession, onJoined := m.OnSession, m.Member.Joined
-	hasJoined, refusal := false, ""
+	hasJoined, lastError := false, ""
 	m.OnSession = func(conn *ops.Conn) {
 		onSession(conn)
 		if m.Member.Health != nil {
@@ -89,10 +89,10 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 		}
 	}
 	m.Member.Joined = func(conn *ops.Conn) {
-		if refusal != "" {
+		if lastError != "" {
 			m.Member.OnMessage(m.Member.ID + " is in the group again")
 		}
-		hasJoined, refusal = true, ""
+		hasJoined, lastError = true, ""
 		onJoined(conn)
 		start(conn)
 	}
@@ -101,8 +101,8 @@ func (m Membership) stayBesideCommand(ctx context.Context, start func(*ops.Conn)
 		if !hasJoined || ctx.Err() != nil {
 			return err
 		}
-		if err.Error() != refusal {
-			refusal = err.Error()
+		if err.Error() != lastError {
+			lastError = err.Error()
 			m.Member.OnMessage(fmt.Sprintf("%s is not in the group, and keeps trying to join: %v", m.Member.ID, err))
 		}
 		await.Pause(ctx, rejoinPause)

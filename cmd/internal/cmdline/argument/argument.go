@@ -74,7 +74,7 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	prefix, path, _ := CutEnsemble(arg)
 	name, named := strings.CutSuffix(prefix, ":")
 	if _, _, onDisk := r.Disk(arg); onDisk || !named {
-		return r.withoutFinalSlash(arg), target.Ensemble{}, r.checkRelative(arg)
+		return r.trimTrailingSlash(arg), target.Ensemble{}, r.checkRelative(arg)
 	}
 	err := config.ErrNoContext
 	if name != "" {
@@ -82,13 +82,13 @@ func (r Reader) Znode(arg string) (string, target.Ensemble, error) {
 	}
 	switch {
 	case err == nil:
-		return r.withoutFinalSlash(path), target.Ensemble{Context: name}, nil
+		return r.trimTrailingSlash(path), target.Ensemble{Context: name}, nil
 	case r.OnlyReads && (name == "" || !r.mayBeContext(name)): // for a read, a misspelled context can safely be treated as a path
-		return r.withoutFinalSlash(arg), target.Ensemble{}, nil
+		return r.trimTrailingSlash(arg), target.Ensemble{}, nil
 	case name == "":
-		return "", target.Ensemble{}, refuse(arg, "the name of a context is missing", "")
+		return "", target.Ensemble{}, rejectArgument(arg, "the name of a context is missing", "")
 	}
-	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + asZnode(arg)}
+	return "", target.Ensemble{}, &failure.Failure{Op: "context", Path: name, Err: err, Hint: listContexts.With() + "; " + znodeHint(arg)}
 }
 
 // checkRelative rejects a relative path that was clearly meant as a data directory, a local file or a
@@ -97,14 +97,14 @@ func (r Reader) checkRelative(arg string) error {
 	dirs, _, onDisk := r.Disk(arg)
 	dir, _, _ := strings.Cut(dirs, ",")
 	name, endsWithColon := strings.CutSuffix(arg, ":")
-	file, marked := strings.CutPrefix(arg, "@")
+	file, hasAt := strings.CutPrefix(arg, "@")
 	switch {
 	case onDisk && !r.OnlyReads && (isSpelledAsFile(arg[len(diskPrefix):]) || (arg != diskPrefix && exists(dir))):
-		return refuse(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
-	case marked && isSpelledAsFile(file) && exists(userdir.Expand(r.Getenv, file)):
-		return refuse(arg, "expected a znode, got a local file", "")
+		return rejectArgument(arg, "this command cannot work on a data directory", "") // a read fails with DiskHint instead
+	case hasAt && isSpelledAsFile(file) && exists(userdir.Expand(r.Getenv, file)):
+		return rejectArgument(arg, "expected a znode, got a local file", "")
 	case endsWithColon && name != "" && !strings.Contains(name, "/") && r.isContext(name):
-		return refuse(arg, "a context must be followed by an absolute path", "type "+name+":/; ")
+		return rejectArgument(arg, "a context must be followed by an absolute path", "type "+name+":/; ")
 	}
 	return nil
 }
@@ -118,11 +118,11 @@ func isSpelledAsFile(name string) bool {
 	return found && slices.Contains([]string{"", ".", "..", "~"}, first)
 }
 
-func refuse(arg, reason, advice string) error {
-	return &failure.UsageError{Reason: arg + ": " + reason, Hint: advice + asZnode(arg)}
+func rejectArgument(arg, reason, hint string) error {
+	return &failure.UsageError{Reason: arg + ": " + reason, Hint: hint + znodeHint(arg)}
 }
 
-func asZnode(arg string) string { return "./" + arg + " is the znode of that name" }
+func znodeHint(arg string) string { return "./" + arg + " is the znode of that name" }
 
 // File returns the local path for FILE or @FILE. In a script, an existing file whose name starts with "@"
 // takes precedence.
@@ -132,7 +132,7 @@ func (r Reader) File(arg string) (string, error) {
 			Reason: arg + ": expected a local file, got a znode in a context", Hint: copyInstead.With(),
 		}
 	}
-	if name, marked := strings.CutPrefix(arg, "@"); marked && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {
+	if name, hasAt := strings.CutPrefix(arg, "@"); hasAt && name != "" && name != "-" && (r.AtPrompt || !exists(arg)) {
 		arg = name
 	}
 	return userdir.Expand(r.Getenv, arg), nil
@@ -153,7 +153,7 @@ func (r Reader) Location(arg string) (string, error) {
 		return arg, nil
 	}
 	if prefix, path, found := CutEnsemble(arg); found {
-		return prefix + r.withoutFinalSlash(path), nil
+		return prefix + r.trimTrailingSlash(path), nil
 	}
 	if name, ok := strings.CutSuffix(arg, ":"); ok && name != "" && !strings.ContainsAny(name, "/@") && (r.isContext(name) || (!r.AtPrompt && !exists(arg))) {
 		return "", &failure.UsageError{Reason: arg + ": the path after a context is missing", Hint: "type " + arg + "/PATH; @" + arg + "/ is the local folder of that name"}
@@ -166,7 +166,7 @@ func (r Reader) Location(arg string) (string, error) {
 	case local != arg:
 		return "@" + local, nil
 	case arg[0] == '/' || r.AtPrompt:
-		return Absolute(r.Dir, r.withoutFinalSlash(arg)), nil
+		return Absolute(r.Dir, r.trimTrailingSlash(arg)), nil
 	case r.AfterCd:
 		name := strings.TrimSuffix(arg, "/")
 		return "", &failure.UsageError{Reason: fmt.Sprintf(
@@ -177,7 +177,7 @@ func (r Reader) Location(arg string) (string, error) {
 
 // trimTrailingSlash removes the slash that Tab completion adds after a parent. For a write in a script the
 // slash stays, so that the path is rejected: "rm -r /app/$NAME" with an empty NAME must not delete /app.
-func (r Reader) withoutFinalSlash(path string) string {
+func (r Reader) trimTrailingSlash(path string) string {
 	trimmed := strings.TrimSuffix(path, "/")
 	if trimmed == "" || strings.HasSuffix(trimmed, "/") || r.KeepSlash || (!r.AtPrompt && !r.OnlyReads) {
 		return path

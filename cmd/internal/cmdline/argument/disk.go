@@ -61,13 +61,13 @@ func (r Reader) CompleteDisk(word string) []string {
 	return r.completeLocal(word, start)
 }
 
-// CompleteMarked offers local files after "@".
-func (r Reader) CompleteMarked(word string) []string { return r.completeLocal(word, len("@")) }
+// CompleteAtFile offers local files after "@".
+func (r Reader) CompleteAtFile(word string) []string { return r.completeLocal(word, len("@")) }
 
 // completeLocal offers the local files whose names begin like word[start:].
 func (r Reader) completeLocal(word string, start int) []string {
-	folder, stem := filepath.Split(word[start:])
-	local := cmp.Or(userdir.Expand(r.Getenv, folder), ".")
+	dir, stem := filepath.Split(word[start:])
+	local := cmp.Or(userdir.Expand(r.Getenv, dir), ".")
 	entries, _ := os.ReadDir(local) // on error, offer nothing
 	var names []string
 	for _, e := range entries {
@@ -79,7 +79,7 @@ func (r Reader) completeLocal(word string, start int) []string {
 		if info, err := os.Stat(filepath.Join(local, name)); err == nil && info.IsDir() {
 			name += "/"
 		}
-		names = append(names, word[:start]+folder+name)
+		names = append(names, word[:start]+dir+name)
 	}
 	return names
 }

@@ -59,7 +59,7 @@ func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
 		}
 	}
 	for _, name := range strings.Split(word, ";")[1:] {
-		if strings.HasPrefix(forwardLower(name), root) {
+		if strings.HasPrefix(normalizePath(name), root) {
 			return name, true
 		}
 	}
@@ -69,15 +69,15 @@ func (r Reader) belowGitBashRoot(word string) (file string, inList bool) {
 // isInHome reports whether name is in the user's home directory, which MSYS2 places under its installation
 // directory.
 func (r Reader) isInHome(name string) bool {
-	home := forwardLower(r.Getenv("HOME"))
-	return home != "" && strings.HasPrefix(forwardLower(name)+"/", home+"/")
+	home := normalizePath(r.Getenv("HOME"))
+	return home != "" && strings.HasPrefix(normalizePath(name)+"/", home+"/")
 }
 
 // gitBashRoot returns the Windows directory that Git Bash maps to /, or "".
 func (r Reader) gitBashRoot() string {
 	for _, dir := range []string{
-		strings.TrimSuffix(strings.TrimSuffix(forwardLower(r.Getenv("EXEPATH")), "/bin"), "/usr"),
-		path.Dir(forwardLower(r.Getenv("MSYSTEM_PREFIX"))),
+		strings.TrimSuffix(strings.TrimSuffix(normalizePath(r.Getenv("EXEPATH")), "/bin"), "/usr"),
+		path.Dir(normalizePath(r.Getenv("MSYSTEM_PREFIX"))),
 	} {
 		if len(dir) > len("c:/") && dir[1] == ':' {
 			return dir
@@ -86,4 +86,4 @@ func (r Reader) gitBashRoot() string {
 	return ""
 }
 
-func forwardLower(name string) string { return strings.ToLower(strings.ReplaceAll(name, `\`, "/")) }
+func normalizePath(name string) string { return strings.ToLower(strings.ReplaceAll(name, `\`, "/")) }

@@ -18,7 +18,7 @@ func AddAt(cmd *cobra.Command) {
 // Env returns the environment for opening cmd's location arguments. Call it after flag parsing.
 func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 	e := &location.Env{
-		Names: line{a, cmd}, Home: line{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
+		Names: appAdapter{a, cmd}, Home: appAdapter{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
 		StateDir: a.Dirs().State,
 		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
 		Progress: func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
@@ -30,28 +30,30 @@ func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 }
 
 // appAdapter exposes a command and its ensemble to package location.
-type line struct {
+type appAdapter struct {
 	*cli.App
 
 	cmd *cobra.Command
 }
 
-func (l line) Gate() (*mutation.Gate, error) { return l.App.Gate(l.cmd) }
+func (l appAdapter) Gate() (*mutation.Gate, error) { return l.App.Gate(l.cmd) }
 
-func (l line) CheckGuards() error {
+func (l appAdapter) CheckGuards() error {
 	_, err := l.OpenGate(l.cmd)
 	return err
 }
 
-func (l line) InContext(name string) location.Ensemble { return line{l.App.InContext(name), l.cmd} }
-
-func (l line) OnServers(servers string) location.Ensemble {
-	other := l.Nested(l.Streams())
-	other.Line.Ensemble, other.Line.Target = cli.Ensemble{Servers: servers}, nil
-	return line{other, l.cmd}
+func (l appAdapter) InContext(name string) location.Ensemble {
+	return appAdapter{l.App.InContext(name), l.cmd}
 }
 
-func (l line) IsEnsemble(name string) bool {
+func (l appAdapter) OnServers(servers string) location.Ensemble {
+	other := l.Nested(l.Streams())
+	other.Line.Ensemble, other.Line.Target = cli.Ensemble{Servers: servers}, nil
+	return appAdapter{other, l.cmd}
+}
+
+func (l appAdapter) IsEnsemble(name string) bool {
 	_, err := l.NamedEnsemble(name)
 	return err == nil
 }

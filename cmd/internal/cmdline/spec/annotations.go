@@ -34,7 +34,7 @@ var traitAnnotations = [...]struct {
 	{NeverProtected, "protected", "refused"},
 	{OnlyHolds, "holds", "only"},
 	{ChangesFiles, "files", "changed"},
-	{walks, "walks", "yes"},
+	{rateLimited, "walks", "yes"},
 	{FiniteStream, "stream", "finite"},
 	{Evaluated, "answer", "evaluated"},
 	{NegativeNumbers, "numbers", "yes"},

@@ -73,20 +73,20 @@ func Ignored(flags *pflag.FlagSet, name, letter string) {
 }
 
 // AliasFlag adds a hidden alias for a flag, to match the name that a similar command uses.
-func AlsoName(flags *pflag.FlagSet, name, second string) { addSecond(flags, name, second, "") }
+func AliasFlag(flags *pflag.FlagSet, name, alias string) { addAlias(flags, name, alias, "") }
 
 // AliasShorthand adds a second, hidden shorthand for a flag.
-func AlsoLetter(flags *pflag.FlagSet, name, letter string) {
-	addSecond(flags, name, "also-"+name, letter)
+func AliasShorthand(flags *pflag.FlagSet, name, letter string) {
+	addAlias(flags, name, "also-"+name, letter)
 }
 
-func addSecond(flags *pflag.FlagSet, name, second, letter string) {
+func addAlias(flags *pflag.FlagSet, name, alias, letter string) {
 	first := flags.Lookup(name)
-	flags.AddFlag(&pflag.Flag{Name: second, Shorthand: letter, Value: setter{first.Value, flags, name}, NoOptDefVal: first.NoOptDefVal, Hidden: true})
+	flags.AddFlag(&pflag.Flag{Name: alias, Shorthand: letter, Value: aliasValue{first.Value, flags, name}, NoOptDefVal: first.NoOptDefVal, Hidden: true})
 }
 
 // aliasValue forwards Set to another flag, which is then marked as changed.
-type setter struct {
+type aliasValue struct {
 	pflag.Value
 
 	flags *pflag.FlagSet
@@ -94,7 +94,7 @@ type setter struct {
 }
 
 // Set sets the target flag. It unwraps the error because pflag wraps it again with the alias name.
-func (s setter) Set(text string) error { return errors.Unwrap(s.flags.Set(s.name, text)) }
+func (s aliasValue) Set(text string) error { return errors.Unwrap(s.flags.Set(s.name, text)) }
 
 func annotate(flags *pflag.FlagSet, name, key string, values ...string) {
 	if err := flags.SetAnnotation(name, key, values); err != nil {

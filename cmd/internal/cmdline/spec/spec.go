@@ -58,7 +58,7 @@ const (
 	// ChangesFiles marks a command that replaces or deletes local files.
 	ChangesFiles
 	// rateLimited marks a command that was passed to [RateFlag].
-	walks
+	rateLimited
 	// FiniteStream marks a command whose streamed output is finite and may therefore be paged.
 	FiniteStream
 	// Evaluated marks a command whose output is meant for `eval "$(…)"`. That construct discards the exit

@@ -23,7 +23,7 @@ func (w Wait) Once() bool { return w.Given && w.Limit == 0 }
 // it returns ctx.
 func (w Wait) Context(ctx context.Context, reason error) context.Context {
 	if w.Once() {
-		return await.Never(ctx, reason)
+		return await.NonBlocking(ctx, reason)
 	}
 	return ctx
 }

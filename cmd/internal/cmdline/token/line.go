@@ -116,7 +116,7 @@ func (l Line) ForCompletion() []string {
 // PartialValue returns the flag whose value is being typed in word, the incomplete word that follows l. Value
 // is the text so far, and HasValue is true if word has the form "--NAME=VALUE". If word is not a flag value,
 // it returns the zero Token.
-func (l Line) BegunValue(word string) Token {
+func (l Line) PartialValue(word string) Token {
 	if last := len(l.Tokens) - 1; last >= 0 && l.Tokens[last].LacksValue() {
 		t := l.Tokens[last]
 		t.Value = word
@@ -151,7 +151,7 @@ func (l Line) UnknownWord() string {
 
 // PrecedesCommand reports whether an unknown flag belongs to a subcommand that follows it. In "-s lock run",
 // for example, "lock" was mistaken for the value of -s.
-func (l Line) IsEarly(flag string) bool {
+func (l Line) PrecedesCommand(flag string) bool {
 	for _, t := range l.Tokens {
 		if t.Kind == Dash {
 			break
@@ -180,7 +180,7 @@ func (l Line) Value(name string) string {
 	others := func(spelled string) *pflag.Flag {
 		switch flag := FlagsOf(l.Command)(spelled); {
 		case flag == nil:
-			return StandIn(false)
+			return Stub(false)
 		case flag.Name == name || !TakesValue(flag):
 			return flag
 		}

@@ -63,7 +63,7 @@ func In(set *pflag.FlagSet) Flags {
 }
 
 // Stub returns a dummy flag declaration, so that a [Flags] function can recognize another tool's flags.
-func StandIn(takesValue bool) *pflag.Flag {
+func Stub(takesValue bool) *pflag.Flag {
 	if takesValue {
 		return &pflag.Flag{}
 	}

@@ -56,19 +56,19 @@ var findHints = map[string]string{
 }
 
 // findParser holds the state for translating a find(1) expression.
-type findLine struct {
-	flags   token.Flags
-	rest    []string // the words that are not translated yet
-	out     []string
-	argv    []string // "--" and the command
-	negated bool     // the next condition is negated
-	begun   bool     // a find(1) condition was seen, so no more paths may follow
-	action  string   // the action of find(1) that has been seen
+type findParser struct {
+	flags        token.Flags
+	rest         []string // the words that are not translated yet
+	out          []string
+	argv         []string // "--" and the command
+	negated      bool     // the next condition is negated
+	sawCondition bool     // a find(1) condition was seen, so no more paths may follow
+	action       string   // the action of find(1) that has been seen
 }
 
 // translateFind translates a conjunction of conditions, and one action at its end.
 func translateFind(flags token.Flags, typed []string) ([]string, error) {
-	l := findLine{flags: flags, rest: typed}
+	l := findParser{flags: flags, rest: typed}
 	for len(l.rest) > 0 {
 		if err := l.translateNext(); err != nil {
 			return nil, err
@@ -80,9 +80,9 @@ func translateFind(flags token.Flags, typed []string) ([]string, error) {
 	return append(l.out, l.argv...), nil
 }
 
-var errNegation = &Refusal{"! must be followed by a condition", "as in: find /app ! -name keep; the znode named ! is ./!"}
+var errNegation = &UnsupportedError{"! must be followed by a condition", "as in: find /app ! -name keep; the znode named ! is ./!"}
 
-func (l *findLine) next() (text string, ok bool) {
+func (l *findParser) next() (text string, ok bool) {
 	if len(l.rest) == 0 {
 		return "", false
 	}
@@ -90,25 +90,25 @@ func (l *findLine) next() (text string, ok bool) {
 	return text, true
 }
 
-func (l *findLine) translateNext() error {
+func (l *findParser) translateNext() error {
 	text, _ := l.next()
 	name, _, _ := strings.Cut(text, "=")
 	hint, refused := lookUp(findHints, text)
 	_, isAction := findActions[text]
 	switch {
 	case text == "!", text == "-not":
-		l.negated, l.begun = !l.negated, true
+		l.negated, l.sawCondition = !l.negated, true
 	case findTests[text] != "":
-		l.begun = true
+		l.sawCondition = true
 		return l.addCondition(text, "--"+findTests[text])
 	case slices.Contains(strings.Fields(findConditions), name):
 		return l.addCondition(name, text)
 	case text == "-empty":
 		return l.addCondition(text, "--empty")
 	case refused:
-		return &Refusal{text + " is not supported", hint}
+		return &UnsupportedError{text + " is not supported", hint}
 	case text == "-o" && (len(l.rest) == 0 || strings.IndexAny(l.rest[0], "-!(") == 0):
-		return &Refusal{"-o names the format of the output", alternatives}
+		return &UnsupportedError{"-o names the format of the output", alternatives}
 	case l.negated:
 		return errNegation
 	case text == "-a", text == "-and":
@@ -116,36 +116,36 @@ func (l *findLine) translateNext() error {
 		return l.addAction(text)
 	case text == "--" && l.argv == nil:
 		l.argv, l.rest = append([]string{text}, l.rest...), nil
-	case l.begun && !strings.HasPrefix(text, "-"): // the shell may have replaced a pattern by several names
-		return &Refusal{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
+	case l.sawCondition && !strings.HasPrefix(text, "-"): // the shell may have replaced a pattern by several names
+		return &UnsupportedError{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
 	default:
-		l.keep(text)
+		l.passThrough(text)
 	}
 	return nil
 }
 
 // passThrough emits a path, or a flag that is not a condition together with its value.
-func (l *findLine) keep(text string) {
-	if ours, ok := findDepths[text]; ok {
-		text = ours
+func (l *findParser) passThrough(text string) {
+	if native, ok := findDepths[text]; ok {
+		text = native
 	}
 	l.out = append(l.out, token.Join(l.tokensOf(text))...)
 }
 
 // tokensOf tokenizes a word in zooctl's syntax, consuming its value from l.rest if necessary.
-func (l *findLine) tokensOf(text string) (tokens []token.Token) {
+func (l *findParser) tokensOf(text string) (tokens []token.Token) {
 	tokens, l.rest = token.Next(l.flags, append([]string{text}, l.rest...))
 	return tokens
 }
 
 // addCondition adds our flag for a condition. --not takes a condition without its dashes.
-func (l *findLine) addCondition(typed, flag string) error {
+func (l *findParser) addCondition(typed, flag string) error {
 	if l.action != "" {
-		return &Refusal{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}
+		return &UnsupportedError{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}
 	}
 	tokens := l.tokensOf(flag)
 	if tokens[0].LacksValue() {
-		return &Refusal{typed + " needs a value", failure.HelpHint(Find)}
+		return &UnsupportedError{typed + " needs a value", failure.HelpHint(Find)}
 	}
 	flag = token.Join(tokens)[0]
 	if l.negated {
@@ -155,12 +155,12 @@ func (l *findLine) addCondition(typed, flag string) error {
 	return nil
 }
 
-func (l *findLine) addAction(text string) error {
+func (l *findParser) addAction(text string) error {
 	if l.action != "" && (l.action != "-print" || text != "-quit") {
-		return &Refusal{"only one of " + l.action + " and " + text + " works in a line", "run find twice; --delete --dry-run lists what would be deleted"}
+		return &UnsupportedError{"only one of " + l.action + " and " + text + " works in a line", "run find twice; --delete --dry-run lists what would be deleted"}
 	}
 	if l.action == "" && text == "-quit" {
-		return &Refusal{"-quit alone prints nothing", "--limit 1 prints the first znode"}
+		return &UnsupportedError{"-quit alone prints nothing", "--limit 1 prints the first znode"}
 	}
 	l.action, l.out = text, append(l.out, findActions[text]...)
 	if text != "-exec" {
@@ -169,7 +169,7 @@ func (l *findLine) addAction(text string) error {
 	l.argv = []string{"--"}
 	for arg, ok := l.next(); ok && arg != ";"; arg, ok = l.next() {
 		if arg == "+" && l.argv[len(l.argv)-1] == "{}" {
-			return &Refusal{"-exec runs a command for one znode at a time", "end it with ';', or use: find … -print0 | xargs -0 CMD"}
+			return &UnsupportedError{"-exec runs a command for one znode at a time", "end it with ';', or use: find … -print0 | xargs -0 CMD"}
 		}
 		l.argv = append(l.argv, arg)
 	}

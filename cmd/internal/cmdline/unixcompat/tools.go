@@ -14,7 +14,7 @@ import (
 var tools = sync.OnceValue(func() map[string]*tool {
 	return map[string]*tool{
 		"grep": {
-			ours: map[string]string{
+			equivalents: map[string]string{
 				"-r -R --recursive -n --line-number -H --with-filename --color --colour": "",
 				"-h": "--no-path", "--no-filename": "--no-path", "--files-with-matches": "-l",
 			},
@@ -30,7 +30,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			finish: finishGrep,
 		},
 		"ls": {
-			ours: map[string]string{
+			equivalents: map[string]string{
 				"-a -A --all --almost-all -F --classify -p -C --color": "",
 				"-h": "--human-readable", "-S": "--sort=size", "-t": "--sort=modified",
 			},
@@ -43,7 +43,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			finish: finishLs,
 		},
 		"du": {
-			ours: map[string]string{
+			equivalents: map[string]string{
 				"-b --bytes --apparent-size -x": "", "-a --all": anyDepth,
 				"-h": "--human-readable", "-d --max-depth": "--depth=",
 			},
@@ -55,7 +55,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			finish: finishDu,
 		},
 		"tree": {
-			ours: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
+			equivalents: map[string]string{"-a -C -n --noreport": "", "-L": "-L=", "-s": "--long", "-h": "--human-readable"},
 			hints: map[string]hints.Hint{
 				"-d":    findParents,
 				"-f -i": findPaths,
@@ -67,12 +67,12 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			finish: finishTree,
 		},
 		"rm": {
-			ours:   map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
-			hints:  map[string]hints.Hint{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
-			finish: finishRm,
+			equivalents: map[string]string{"-R": "-r", "-d --dir --preserve-root": ""},
+			hints:       map[string]hints.Hint{"-i -I --interactive --verbose": "--dry-run lists what would be deleted; on a terminal, -r and patterns ask first"},
+			finish:      finishRm,
 		},
 		"cp": {
-			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			equivalents: map[string]string{"-v --verbose -T --no-target-directory": ""},
 			hints: map[string]hints.Hint{
 				"-f --force -u --update": "--overwrite changes the znodes that differ",
 				"-i -n --no-clobber":     showDifferences,
@@ -81,7 +81,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			others: "bdHlLPsStxZ", hint: copyOneSubtree,
 		},
 		"mv": {
-			ours: map[string]string{"-v --verbose -T --no-target-directory": ""},
+			equivalents: map[string]string{"-v --verbose -T --no-target-directory": ""},
 			hints: map[string]hints.Hint{
 				"-f --force -i -u": overwriteInstead,
 				"-n --no-clobber":  checkDestination,
@@ -89,7 +89,7 @@ var tools = sync.OnceValue(func() map[string]*tool {
 			others: "bStZ", hint: moveOneSubtree,
 		},
 		"diff": {
-			ours: map[string]string{"-u --unified -N --new-file --color": ""},
+			equivalents: map[string]string{"-u --unified -N --new-file --color": ""},
 			hints: map[string]hints.Hint{
 				"-q --brief -s":   diffQuietly,
 				"-x -X --exclude": "--ignore PATTERN leaves out znodes, --ignore .FIELD a field of JSON",
@@ -106,7 +106,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	for _, w := range tokens {
 		switch {
 		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
-			return nil, &Refusal{"-o names the format of the output", "--only-matching prints only the parts that match"}
+			return nil, &UnsupportedError{"-o names the format of the output", "--only-matching prints only the parts that match"}
 		case w.LacksValue(): // after reordering, the flag would consume the first argument
 			return tokens, nil
 		case w.Name == "-e" || w.Name == "--regexp":
@@ -133,7 +133,7 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
 	}
 	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
-		return nil, &Refusal{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
+		return nil, &UnsupportedError{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
 	}
 	return tokens, nil
 }
@@ -156,7 +156,7 @@ func finishTree(tokens []token.Token) ([]token.Token, error) {
 			continue
 		}
 		if w.Value == "0" {
-			return nil, &Refusal{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
+			return nil, &UnsupportedError{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
 		}
 		tokens[i].Name = "--depth"
 	}
@@ -166,7 +166,7 @@ func finishTree(tokens []token.Token) ([]token.Token, error) {
 func finishRm(tokens []token.Token) ([]token.Token, error) {
 	for _, w := range tokens {
 		if _, err := strconv.ParseInt(w.Value, 0, 64); w.Name == "-v" && err != nil {
-			return nil, &Refusal{"-v takes the version of the znode, which is a number", "--dry-run lists what would be deleted"}
+			return nil, &UnsupportedError{"-v takes the version of the znode, which is a number", "--dry-run lists what would be deleted"}
 		}
 	}
 	return tokens, nil

@@ -12,17 +12,17 @@ import (
 )
 
 // UnsupportedError reports a Unix tool's flag that zooctl lacks or interprets differently.
-type Refusal struct{ Reason, Hint string }
+type UnsupportedError struct{ Reason, Hint string }
 
-func (r *Refusal) Error() string { return r.Reason }
+func (r *UnsupportedError) Error() string { return r.Reason }
 
 // tool describes how to translate one Unix tool's flags. Map keys are space-separated lists of flags, with
 // their dashes.
 type tool struct {
-	ours   map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
-	hints  map[string]hints.Hint
-	others string     // the tool's remaining, unsupported shorthands
-	hint   hints.Hint // the hint for others
+	equivalents map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
+	hints       map[string]hints.Hint
+	others      string     // the tool's remaining, unsupported shorthands
+	hint        hints.Hint // the hint for others
 
 	finish func([]token.Token) ([]token.Token, error) // optional post-processing
 }
@@ -53,23 +53,23 @@ func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 // translate replaces each of the tool's flags with its zooctl equivalent.
 func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Token, err error) {
 	ourName := func(name string) (string, bool) {
-		ours, ok := lookUp(t.ours, name)
-		return ours, ok && (flags(name) == nil || name == "-h")
+		native, ok := lookUp(t.equivalents, name)
+		return native, ok && (flags(name) == nil || name == "-h")
 	}
 	all := token.Split(func(name string) *pflag.Flag {
-		if ours, ok := ourName(name); ok {
-			return token.StandIn(strings.HasSuffix(ours, "="))
+		if native, ok := ourName(name); ok {
+			return token.Stub(strings.HasSuffix(native, "="))
 		}
 		return flags(name)
 	}, typed)
 	for i, w := range all {
 		asksForHelp := w.Word == "-h" && i == len(all)-1
 		if w.Kind == token.Unknown {
-			if err := t.refuse(w.Name); err != nil {
+			if err := t.checkUnsupported(w.Name); err != nil {
 				return nil, err
 			}
-		} else if ours, ok := ourName(w.Name); ok && !asksForHelp {
-			if w.Name = strings.TrimSuffix(ours, "="); w.Name == "" {
+		} else if native, ok := ourName(w.Name); ok && !asksForHelp {
+			if w.Name = strings.TrimSuffix(native, "="); w.Name == "" {
 				continue
 			}
 		}
@@ -80,7 +80,7 @@ func (t *tool) translate(flags token.Flags, typed []string) (tokens []token.Toke
 
 // checkUnsupported returns an error with a hint if the Unix tool has flag. Otherwise flag is a typo, and it
 // returns nil.
-func (t *tool) refuse(flag string) error {
+func (t *tool) checkUnsupported(flag string) error {
 	hint, ok := lookUp(t.hints, flag)
 	if !ok && len(flag) == 2 && strings.Contains(t.others, flag[1:]) {
 		hint, ok = t.hint, true
@@ -88,5 +88,5 @@ func (t *tool) refuse(flag string) error {
 	if !ok {
 		return nil
 	}
-	return &Refusal{"unknown flag " + flag, hint.With()}
+	return &UnsupportedError{"unknown flag " + flag, hint.With()}
 }

@@ -14,7 +14,7 @@ import (
 func someFlags(name string) *pflag.Flag {
 	takesValue := slices.Contains(strings.Fields("-o -z -e --depth --name --type --rounded-size --regex"), name)
 	if takesValue || slices.Contains(strings.Fields("-h -l -i -r --empty --delete"), name) {
-		return token.StandIn(takesValue)
+		return token.Stub(takesValue)
 	}
 	return nil
 }
@@ -60,7 +60,7 @@ func TestRefusalsNameTheWayHere(t *testing.T) {
 		"find /a -delete -name x": "before -delete", "find -exec rm {} +": "xargs", "find -print -delete": "--dry-run", "cp -f /a /b": "--overwrite",
 	} {
 		_, err := translate(line)
-		if refusal, ok := errors.AsType[*Refusal](err); !ok || !strings.Contains(refusal.Hint, want) {
+		if refusal, ok := errors.AsType[*UnsupportedError](err); !ok || !strings.Contains(refusal.Hint, want) {
 			t.Errorf("%s: %#v, want a hint at %s", line, err, want)
 		}
 	}
@@ -71,7 +71,7 @@ func FuzzTranslateRefusesOnlyWithAHint(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		for _, command := range []string{"find ", "grep ", "ls "} {
 			_, err := translate(command + line)
-			if refusal, ok := errors.AsType[*Refusal](err); err != nil && (!ok || refusal.Hint == "") {
+			if refusal, ok := errors.AsType[*UnsupportedError](err); err != nil && (!ok || refusal.Hint == "") {
 				t.Errorf("%s%s: %v", command, line, err)
 			}
 		}

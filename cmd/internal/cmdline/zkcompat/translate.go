@@ -29,29 +29,29 @@ func Rewrite(root *cobra.Command, words []string) (Rewritten, error) {
 		return Rewritten{Words: words}, nil
 	}
 	before, name, after := words[:at], words[at], words[at+1:]
-	zk, ours := zkCliNamed(name), Ours(name)
+	zk, native := zkCliNamed(name), NativeWords(name)
 	if HasWordFlag(name, after) && InShell(root) {
-		ours, after = strings.Fields(zk.withWords), slices.Clone(after)
+		native, after = strings.Fields(zk.withWords), slices.Clone(after)
 		for i, word := range after {
 			if zk.hasWord(word) {
 				after[i] = "-" + word
 			}
 		}
 	}
-	cmd, _, err := root.Find(ours)
+	cmd, _, err := root.Find(native)
 	if err != nil || cmd == root {
 		return Rewritten{Words: words}, nil // cobra reports the unknown command
 	}
 	flags := token.FlagsOf(cmd)
-	lasts := zk.lasts && zk.hasOnlyItsFlags(token.FlagsOf(root), slices.Concat(before, after))
-	if zk.ours != "" || zk.replacement != nil {
+	lasts := zk.persistent && zk.hasOnlyZkCliFlags(token.FlagsOf(root), slices.Concat(before, after))
+	if zk.native != "" || zk.replacement != nil {
 		after = zk.translate(flags, after)
-		ours = withoutOverruled(flags, ours, after)
+		native = withoutOverridden(flags, native, after)
 	} else if tool := spec.Of(cmd).Namesake; tool != "" {
 		cmd.InitDefaultHelpFlag()
 		after, err = unixcompat.Translate(tool, flags, after)
 	}
-	return Rewritten{Words: slices.Concat(before, ours, after), Typed: name, Form: zk.Form, Lasts: lasts}, err
+	return Rewritten{Words: slices.Concat(before, native, after), Typed: name, Form: zk.Form, Lasts: lasts}, err
 }
 
 // InShell reports whether cmd belongs to a command tree built for the shell.
@@ -61,17 +61,17 @@ func InShell(cmd *cobra.Command) bool {
 
 // NativeWords returns the zooctl words for a command name, such as "rm -r" for deleteall. Other names are
 // returned unchanged.
-func Ours(name string) []string {
-	if zk := zkCliNamed(name); zk.ours != "" {
-		return strings.Fields(zk.ours)
+func NativeWords(name string) []string {
+	if zk := zkCliNamed(name); zk.native != "" {
+		return strings.Fields(zk.native)
 	}
 	return []string{name}
 }
 
 // withoutOverridden removes from native the implied flags that line sets explicitly.
-func withoutOverruled(flags token.Flags, ours, line []string) []string {
+func withoutOverridden(flags token.Flags, native, line []string) []string {
 	tokens := token.Split(flags, line)
-	return slices.DeleteFunc(ours, func(word string) bool {
+	return slices.DeleteFunc(native, func(word string) bool {
 		return slices.ContainsFunc(tokens, func(t token.Token) bool { return t.Kind == token.Flag && t.HasValue && t.Declared == flags(word) })
 	})
 }
@@ -85,10 +85,10 @@ func HasWordFlag(name string, after []string) bool {
 func (zk ZkCliCommand) hasWord(word string) bool { return slices.Contains(zk.Words, word) }
 
 // withZkCliFlags extends flags with those that only zkCli.sh has.
-func (zk ZkCliCommand) withTheirs(flags token.Flags) token.Flags {
+func (zk ZkCliCommand) withZkCliFlags(flags token.Flags) token.Flags {
 	return func(name string) *pflag.Flag {
 		if zk.replacement[name] != nil {
-			return token.StandIn(true)
+			return token.Stub(true)
 		}
 		return flags(name)
 	}
@@ -96,15 +96,15 @@ func (zk ZkCliCommand) withTheirs(flags token.Flags) token.Flags {
 
 // hasOnlyZkCliFlags reports whether words contains only arguments, global flags and flags specific to
 // zkCli.sh.
-func (zk ZkCliCommand) hasOnlyItsFlags(global token.Flags, words []string) bool {
-	return !slices.ContainsFunc(token.Split(zk.withTheirs(global), words), func(t token.Token) bool { return t.Kind == token.Unknown || t.Kind == token.Dash })
+func (zk ZkCliCommand) hasOnlyZkCliFlags(global token.Flags, words []string) bool {
+	return !slices.ContainsFunc(token.Split(zk.withZkCliFlags(global), words), func(t token.Token) bool { return t.Kind == token.Unknown || t.Kind == token.Dash })
 }
 
 // translate rewrites a zkCli.sh command's arguments. flags are those of the equivalent zooctl command.
 func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
 	var line []token.Token
 	var args []int
-	for rest := token.Split(zk.withTheirs(flags), words); len(rest) > 0; rest = rest[1:] {
+	for rest := token.Split(zk.withZkCliFlags(flags), words); len(rest) > 0; rest = rest[1:] {
 		t := rest[0]
 		switch replace := zk.replacement[t.Name]; {
 		case t.Kind == token.Argument && len(rest) > 1 && zk.drops(t.Value):
@@ -122,8 +122,8 @@ func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
 		}
 		line = append(line, t)
 	}
-	if zk.extra != nil && len(args) == zk.most+1 {
-		last := args[zk.most]
+	if zk.extra != nil && len(args) == zk.maxArgs+1 {
+		last := args[zk.maxArgs]
 		if flag, ok := zk.extra(line[last].Value); ok {
 			return append([]string{flag}, token.Join(slices.Delete(line, last, last+1))...)
 		}

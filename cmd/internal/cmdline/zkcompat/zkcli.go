@@ -23,11 +23,11 @@ type ZkCliCommand struct {
 	Remark      string                          // for the manual
 	ShellOnly   bool                            // operates on the shell's session
 	ShellFlags  string                          // short flags accepted only in the shell
-	ours        string                          // the zooctl command to run if the name differs, such as "rm -r"
+	native      string                          // the zooctl command to run if the name differs, such as "rm -r"
 	withWords   string                          // replaces native if one of Words is given
-	lasts       bool                            // leaves a persistent watch in the background
+	persistent  bool                            // leaves a persistent watch in the background
 	replacement map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
-	most        int                             // the maximum number of arguments in zooctl
+	maxArgs     int                             // the maximum number of arguments in zooctl
 	extra       func(arg string) (string, bool) // translates one surplus argument into a flag
 }
 
@@ -44,25 +44,25 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "stat", Usage: "[-w] path", Letters: "w", MinArgs: 1, ShellFlags: "w"},
 		{
 			Name: "create", Usage: "[-s] [-e] [-c] [-t ttl] path [data] [acl]", Letters: "sect:", MinArgs: 1, Remark: "`--ttl`, `--acl`",
-			replacement: replacements{"-t": asTTL}, most: 2, extra: asACL,
+			replacement: replacements{"-t": asTTL}, maxArgs: 2, extra: asACL,
 		},
 		{Name: "set", Usage: "[-s] [-v version] [-b] path data", Letters: "sv:b", MinArgs: 2, ShellFlags: "b"},
-		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, ours: "rm", Form: "rm PATH", most: 1, extra: asVersion},
-		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, ours: "rm -r", Form: "rm -r PATH", replacement: replacements{"-b": dropped}},
-		{Name: "getAllChildrenNumber", Usage: "path", MinArgs: 1, ours: "count", Form: "count PATH"},
+		{Name: "delete", Usage: "[-v version] path", Letters: "v:", MinArgs: 1, native: "rm", Form: "rm PATH", maxArgs: 1, extra: asVersion},
+		{Name: "deleteall", Usage: "path [-b batch size]", Letters: "b:", MinArgs: 1, native: "rm -r", Form: "rm -r PATH", replacement: replacements{"-b": dropped}},
+		{Name: "getAllChildrenNumber", Usage: "path", MinArgs: 1, native: "count", Form: "count PATH"},
 		{Name: "getEphemerals", Usage: "[path]", ShellOnly: true},
 		{Name: "sync", Usage: "path", MinArgs: 1},
 
-		{Name: "getAcl", Usage: "[-s] path", Letters: "s", MinArgs: 1, ours: "acl get", Form: "acl get PATH"},
-		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, ours: "acl set", Form: "acl set PATH ENTRY…"},
+		{Name: "getAcl", Usage: "[-s] path", Letters: "s", MinArgs: 1, native: "acl get", Form: "acl get PATH"},
+		{Name: "setAcl", Usage: "[-s] [-v version] [-R] path acl", Letters: "sv:R", MinArgs: 2, native: "acl set", Form: "acl set PATH ENTRY…"},
 		{Name: "addauth", Usage: "scheme auth", MinArgs: 1, ShellOnly: true, Remark: "`--auth`"},
 		{Name: "whoami"},
 
-		{Name: "setquota", Usage: "-n|-b|-N|-B val path", Letters: "n:b:N:B:", MinArgs: 1, ours: "quota set", Form: "quota set PATH --znodes N --bytes N"},
-		{Name: "listquota", Usage: "path", MinArgs: 1, ours: "quota get", Form: "quota get PATH"},
-		{Name: "delquota", Usage: "[-n|-b|-N|-B] path", Letters: "nbNB", MinArgs: 1, ours: "quota rm", Form: "quota rm PATH"},
+		{Name: "setquota", Usage: "-n|-b|-N|-B val path", Letters: "n:b:N:B:", MinArgs: 1, native: "quota set", Form: "quota set PATH --znodes N --bytes N"},
+		{Name: "listquota", Usage: "path", MinArgs: 1, native: "quota get", Form: "quota get PATH"},
+		{Name: "delquota", Usage: "[-n|-b|-N|-B] path", Letters: "nbNB", MinArgs: 1, native: "quota rm", Form: "quota rm PATH"},
 
-		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, ours: "watch -r", Form: "watch -r PATH", lasts: true, replacement: replacements{"-m": asMode}},
+		{Name: "addWatch", Usage: "[-m mode] path", Letters: "m:", MinArgs: 1, native: "watch -r", Form: "watch -r PATH", persistent: true, replacement: replacements{"-m": asMode}},
 		{Name: "removewatches", Usage: "path [-c|-d|-a] [-l]", Letters: "cdpral", MinArgs: 1, ShellOnly: true},
 		{Name: "printwatches", Usage: "[on|off]", ShellOnly: true},
 
@@ -80,8 +80,8 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 		{Name: "version"},
 		{Name: "quit", ShellOnly: true, Remark: "`exit`"},
 
-		{Name: "rmr", Old: true, ours: "rm -r", Form: "rm -r PATH"},
-		{Name: "ls2", Old: true, ours: "ls -s", Form: "ls -s PATH"},
+		{Name: "rmr", Old: true, native: "rm -r", Form: "rm -r PATH"},
+		{Name: "ls2", Old: true, native: "ls -s", Form: "ls -s PATH"},
 	}
 })
 
@@ -96,7 +96,7 @@ func zkCliNamed(name string) ZkCliCommand {
 
 // SetsPersistentWatch reports whether word is a command that leaves a watch running in the background of a
 // shell.
-func MayLast(word string) bool { return zkCliNamed(word).lasts }
+func SetsPersistentWatch(word string) bool { return zkCliNamed(word).persistent }
 
 // dropped removes a flag whose value zooctl chooses itself.
 func dropped(string) string { return "" }

@@ -42,7 +42,7 @@ func TestApacheDoesWhatCheckSays(t *testing.T) {
 			must(t, server.Start())
 			srvr, err := await(t, server)
 			if report.Has(Fatal) {
-				if !errors.Is(err, apachetest.ErrEnded) || !strings.Contains(server.Log(), "Unable to load database on disk") {
+				if !errors.Is(err, apachetest.ErrExited) || !strings.Contains(server.Log(), "Unable to load database on disk") {
 					t.Fatalf("check says %+v, the server: %v\n%s", report.Findings, err, srvr)
 				}
 				return
@@ -102,7 +102,7 @@ func raiseTheBuffer(t *testing.T, version string) {
 	}
 	server.JVM = usual
 	must(t, server.Start())
-	if _, err := await(t, server); !errors.Is(err, apachetest.ErrEnded) {
+	if _, err := await(t, server); !errors.Is(err, apachetest.ErrExited) {
 		t.Errorf("the server with the default: %v", err)
 	}
 	server.JVM = append(slices.Clone(usual), "-Djute.maxbuffer="+hinttest.Values(t, "datadir.raiseBuffer", report.Findings[0].Remedy)["bytes"])
@@ -158,7 +158,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 		wantTree(t, d, Point{Zxid: middle}, before)
 		report, err := d.Check(t.Context())
 		must(t, err)
-		if !report.Sound() {
+		if !report.Healthy() {
 			t.Errorf("%s: %+v", s.Dir, report.Findings)
 		}
 		if len(report.Findings) == 0 { // a copy from the leader leaves a gap
@@ -171,7 +171,7 @@ func killLeaderUnderLoad(t *testing.T, version string) {
 func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 	t.Helper()
 	if _, err := os.Stat("/proc/self/fd"); err == nil {
-		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.Data()).Writer() != 0 })
+		clustertest.Until(t, "the server is seen", func() bool { return open(t, s.Data()).WriterPID() != 0 })
 	}
 	for range 20 {
 		tree, err := open(t, s.Data()).Load(t.Context(), "/", Point{})
@@ -179,7 +179,7 @@ func checkWhileInUse(t *testing.T, s *apachetest.Server) {
 		must(t, tree.Wrong)
 		report, err := open(t, s.Data()).Check(t.Context())
 		must(t, err)
-		if !report.Sound() {
+		if !report.Healthy() {
 			t.Fatalf("in use: %+v", report.Findings)
 		}
 	}

@@ -41,7 +41,7 @@ func isArchive(file io.ReaderAt) bool {
 
 // unsupportedArchiveFormat returns the name of the file's format if it is a known but unsupported archive
 // format, such as zip. Otherwise it returns "".
-func otherPacker(file io.ReaderAt) string {
+func unsupportedArchiveFormat(file io.ReaderAt) string {
 	var start [6]byte
 	_, _ = file.ReadAt(start[:], 0) // a short read fails the comparison below
 	for magic, packer := range map[string]string{
@@ -57,14 +57,14 @@ func otherPacker(file io.ReaderAt) string {
 // unpacker copies the ZooKeeper data files in an archive into a single temporary file, the spool. Names from
 // the archive are therefore never used to create files.
 type unpacker struct {
-	name    string
-	spool   *os.File
-	end     int64 // current size of the spool
-	room    int64
-	padding int64
-	names   int // total length of the stored files' names
-	buffer  []byte
-	folders map[string]*Dir
+	name      string
+	spool     *os.File
+	end       int64 // current size of the spool
+	bytesLeft int64
+	padding   int64
+	nameBytes int // total length of the stored files' names
+	buffer    []byte
+	dirs      map[string]*Dir
 }
 
 func openArchive(ctx context.Context, name string, file *os.File, size int64) (*Dir, error) {
@@ -72,7 +72,7 @@ func openArchive(ctx context.Context, name string, file *os.File, size int64) (*
 	if err != nil {
 		return nil, err
 	}
-	u := &unpacker{name: name, spool: spool, room: minUnpacked + maxGrowth*size, buffer: make([]byte, readBytes), folders: make(map[string]*Dir)}
+	u := &unpacker{name: name, spool: spool, bytesLeft: minUnpacked + maxGrowth*size, buffer: make([]byte, readBytes), dirs: make(map[string]*Dir)}
 	in, _ := decompress(file)
 	var d *Dir
 	if err = u.unpack(ctx, in); err == nil {
@@ -115,7 +115,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 		case slices.Contains(strings.Split(h.Name, "/"), ".."):
 			return errtext.New(ErrData, "the archive has the path %.200q, which may escape its directory", h.Name)
 		}
-		u.room -= before - counted.N // count headers too, since long names can make them large
+		u.bytesLeft -= before - counted.N // count headers too, since long names can make them large
 		if err := u.add(ctx, h, archive); err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and name the data directory", maxEntries)
 }
 
-var errHuge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and name the data directory")
+var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and name the data directory")
 
 func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) error {
 	const maxPath = 4096
@@ -131,14 +131,14 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 	kind, zxid := parseName(base)
 	wanted := (kind != "" || strings.HasPrefix(base, currentEpoch) || base == acceptedEpoch) && len(h.Name) <= maxPath
 	switch {
-	case u.room < 0 || h.Size > u.room+maxPadding:
-		return errHuge
+	case u.bytesLeft < 0 || h.Size > u.bytesLeft+maxPadding:
+		return errArchiveTooLarge
 	case wanted && (h.Typeflag == tar.TypeSymlink || h.Typeflag == tar.TypeLink):
 		return errtext.New(ErrData, "%.200q in the archive is only a link: pack the files themselves, with tar -h --hard-dereference", h.Name)
 	case !wanted || !h.FileInfo().Mode().IsRegular():
 		return u.copy(ctx, content, false)
 	}
-	if u.names += len(h.Name); u.names > maxNameBytes {
+	if u.nameBytes += len(h.Name); u.nameBytes > maxNameBytes {
 		return errtext.New(ErrData, "the names in the archive have more than %d MiB: unpack it, and name the data directory", maxNameBytes>>20)
 	}
 	start := u.end
@@ -146,10 +146,10 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 		return err
 	}
 	folder = filepath.Join(u.name, folder)
-	if u.folders[folder] == nil {
-		u.folders[folder] = &Dir{dataDir: folder, logDir: folder, archived: make(map[string]File)}
+	if u.dirs[folder] == nil {
+		u.dirs[folder] = &Dir{dataDir: folder, logDir: folder, archived: make(map[string]File)}
 	}
-	u.folders[folder].archived[base] = File{Path: filepath.Join(folder, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
+	u.dirs[folder].archived[base] = File{Path: filepath.Join(folder, base), Zxid: zxid, Size: h.Size, section: io.NewSectionReader(u.spool, start, h.Size)}
 	return nil
 }
 
@@ -162,10 +162,10 @@ func (u *unpacker) copy(ctx context.Context, content io.Reader, store bool) erro
 		if isPadding {
 			zeros, u.padding = zeros+int64(n), u.padding+int64(n)
 		} else {
-			u.room -= int64(n)
+			u.bytesLeft -= int64(n)
 		}
-		if u.room < 0 || zeros > maxPadding || u.padding > maxTotalPadding {
-			return errHuge
+		if u.bytesLeft < 0 || zeros > maxPadding || u.padding > maxTotalPadding {
+			return errArchiveTooLarge
 		}
 		if store && !isPadding {
 			if _, err := u.spool.WriteAt(u.buffer[:n], u.end); err != nil {
@@ -198,8 +198,8 @@ func readChunk(r io.Reader, b []byte) (n int, err error) {
 // dir returns the data directory in the archive. The archive must hold the files of exactly one server.
 func (u *unpacker) dir() (*Dir, error) {
 	var parts, regular []*Dir
-	for _, folder := range slices.Sorted(maps.Keys(u.folders)) {
-		d := u.folders[folder]
+	for _, folder := range slices.Sorted(maps.Keys(u.dirs)) {
+		d := u.dirs[folder]
 		for _, base := range slices.Sorted(maps.Keys(d.archived)) {
 			kind, _ := parseName(base)
 			d.addFile(kind, d.archived[base])

@@ -44,7 +44,7 @@ type Filter struct {
 }
 
 func (f Filter) pathTest() func(path []byte) bool {
-	literal := below(f.Path)
+	literal := subtreeMatcher(f.Path)
 	if f.Pattern == nil {
 		return literal
 	}
@@ -56,10 +56,10 @@ func (f Filter) pathTest() func(path []byte) bool {
 func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 	return func(yield func(*Change, error) bool) {
 		switch {
-		case d.single() && len(d.logs) == 0:
+		case d.isSingleFile() && len(d.logs) == 0:
 			yield(nil, errtext.New(ErrData, "it is a snapshot, which has no transactions: name the data directory or a log"))
 		case d.logsElsewhere():
-			yield(nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders))
+			yield(nil, errtext.New(ErrData, "it has no logs: %s", specifyBothDirs))
 		default:
 			l := &lister{Filter: f, inPath: f.pathTest(), yield: yield, owners: make(map[string]int64), owned: make(map[int64]map[string]bool)}
 			l.list(ctx, d)
@@ -95,16 +95,16 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 			l.yield(nil, err)
 			return
 		}
-		if prev != 0 && t.zxid > prev && !slices.ContainsFunc(damage, (*Damage).MayHide) {
+		if prev != 0 && t.zxid > prev && !slices.ContainsFunc(damage, (*Damage).MayHideTxns) {
 			if bad := d.gapBefore(prev, t); bad != nil {
 				damage = append(damage, bad)
 			}
 		}
 		if !t.hasDigest {
-			l.followEphemerals(t)
+			l.trackEphemerals(t)
 		}
 		if l.Since.IsZero() || !t.before(l.Since) {
-			if !report() || (!l.Until.IsZero() && t.after(l.Until)) || !l.show(t) {
+			if !report() || (!l.Until.IsZero() && t.after(l.Until)) || !l.emit(t) {
 				return
 			}
 		}
@@ -114,7 +114,7 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 		prev = t.zxid
 		damage = damage[:0]
 	}
-	if bad := d.gapAtEnd(prev); prev != 0 && bad != nil && !slices.ContainsFunc(damage, (*Damage).MayHide) {
+	if bad := d.gapAtEnd(prev); prev != 0 && bad != nil && !slices.ContainsFunc(damage, (*Damage).MayHideTxns) {
 		damage = append(damage, bad)
 	}
 	report()
@@ -122,7 +122,7 @@ func (l *lister) list(ctx context.Context, d *Dir) {
 
 // trackEphemerals records the owners of ephemeral znodes, and adds the implied deletes to a closeSession
 // transaction. It only knows the znodes whose creation it has seen.
-func (l *lister) followEphemerals(t *txn) {
+func (l *lister) trackEphemerals(t *txn) {
 	if t.op == wire.OpCloseSession && len(t.steps) == 0 {
 		for _, path := range slices.Sorted(maps.Keys(l.owned[t.session])) {
 			t.steps = append(t.steps, step{op: wire.OpDelete, path: []byte(path)})
@@ -147,7 +147,7 @@ func (l *lister) followEphemerals(t *txn) {
 }
 
 // emit yields the changes of a transaction, and reports whether to continue.
-func (l *lister) show(t *txn) bool {
+func (l *lister) emit(t *txn) bool {
 	if l.Session != 0 && t.session != l.Session {
 		return true
 	}

@@ -52,8 +52,8 @@ func (r *Report) Has(severities ...Severity) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(severities, f.Severity) })
 }
 
-// Sound reports whether the server starts with all its data, and no file is damaged.
-func (r *Report) Sound() bool { return !r.Has(Fatal, Loss, Warning) }
+// Healthy reports whether the server starts with all its data, and no file is damaged.
+func (r *Report) Healthy() bool { return !r.Has(Fatal, Loss, Warning) }
 
 // keptSnapshots is the minimum value of autopurge.snapRetainCount.
 const keptSnapshots = 3
@@ -86,16 +86,16 @@ func (c *checker) addDamage(s Severity, bad *Damage, effect string, r remedy) {
 // Check verifies all snapshots, logs and epoch files, and reports the problems found.
 func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
-		return nil, errtext.New(ErrData, "it has no logs: %s", nameBothFolders)
+		return nil, errtext.New(ErrData, "it has no logs: %s", specifyBothDirs)
 	}
 	c, err := d.checkContent(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if d.single() {
+	if d.isSingleFile() {
 		return &c.Report, nil
 	}
-	c.checkFolders()
+	c.checkDirs()
 	c.checkNames()
 	c.checkID()
 	if d.spool == nil {
@@ -104,15 +104,15 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 		}
 		c.checkOwners()
 	}
-	if d.inSubfolder {
-		c.DataDir = serverFolder(d.dataDir)
+	if d.inSubdir {
+		c.DataDir = stripVersionDir(d.dataDir)
 	}
 	if err := c.checkEpochs(c.At.Zxid); err != nil {
 		return nil, err
 	}
 	order := []Severity{Fatal, Loss, Warning, Info}
 	slices.SortStableFunc(c.Findings, func(a, b Finding) int { return slices.Index(order, a.Severity) - slices.Index(order, b.Severity) })
-	if c.Sound() && d.spool == nil {
+	if c.Healthy() && d.spool == nil {
 		c.Spare = c.unneededFiles()
 	}
 	return &c.Report, nil
@@ -121,7 +121,7 @@ func (d *Dir) Check(ctx context.Context) (*Report, error) {
 // checkContent reads the snapshots and replays the logs, without checking that they are in the right
 // directories.
 func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
-	c := &checker{Dir: d, Report: Report{Snapshots: len(d.snapshots), Logs: len(d.logs), OneFile: d.single()}}
+	c := &checker{Dir: d, Report: Report{Snapshots: len(d.snapshots), Logs: len(d.logs), OneFile: d.isSingleFile()}}
 	if err := c.checkSnapshots(ctx); err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	if len(c.intact) > 0 {
 		base = c.intact[len(c.intact)-1]
 	}
-	if base.longest > d.settings.longestRecord() {
+	if base.longest > d.settings.maxRecordLength() {
 		bad := &Damage{File: base.Path, Offset: base.longestAt, Text: fmt.Sprintf("a value has %d bytes, more than jute.maxbuffer allows", base.longest)}
 		c.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(base.longest)})
 	}
@@ -145,7 +145,7 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 	c.At.Zxid = max(c.At.Zxid, 0) // the zxid is -1 if the snapshot's file name contains none
 	c.Snapshot = base.Path
 	c.Znodes = len(c.replay.znodes)
-	if !d.single() {
+	if !d.isSingleFile() {
 		c.checkTree()
 	}
 	c.lacksData = c.Has(Fatal, Loss)
@@ -154,18 +154,18 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 }
 
 func (c *checker) checkSnapshots(ctx context.Context) error {
-	running, misnamed := c.Writer() != 0, false
+	running, misnamed := c.WriterPID() != 0, false
 	for i, f := range c.snapshots {
 		s, err := readSnapshot(ctx, f, nil)
 		bad, damaged := errors.AsType[*Damage](err)
 		switch {
-		case damaged && bad.harm == cut && running && i == len(c.snapshots)-1:
-			c.addDamage(Info, bad, "; the server may be writing it", advise("none"))
+		case damaged && bad.kind == truncated && running && i == len(c.snapshots)-1:
+			c.addDamage(Info, bad, "; the server may be writing it", textRemedy("none"))
 		case damaged:
 			c.addDamage(Warning, bad, "; the server skips it", moveAside(f.Path, ", since autopurge may count it as a good one"))
 		case err != nil:
 			return err
-		case nameForContent(f.Path, s.compression) != f.Path && !c.single():
+		case nameForContent(f.Path, s.compression) != f.Path && !c.isSingleFile():
 			misnamed = true
 			name := nameForContent(f.Path, s.compression)
 			c.addAt(Warning, f.Path, "the name does not fit the compression; the server skips it", rename(f.Path, name, "rename the file to "+filepath.Base(name)))
@@ -173,25 +173,25 @@ func (c *checker) checkSnapshots(ctx context.Context) error {
 			c.intact = append(c.intact, s)
 		}
 	}
-	if len(c.intact) > 0 || c.single() {
+	if len(c.intact) > 0 || c.isSingleFile() {
 		return nil
 	}
 	problem, otherwise := "there is no intact snapshot", "restore a snapshot, or "+resync
 	trusted := c.settings.trustEmpty && len(c.snapshots) == 0
 	switch {
-	case trusted && c.fromTheStart():
+	case trusted && c.hasFullHistory():
 		return nil
 	case trusted:
 		c.addAt(Loss, c.dataDir, problem+", and with snapshot.trust.empty the server starts from the rest of its logs", remedy{text: otherwise})
 		return nil
 	case misnamed:
-		c.addAt(Fatal, c.dataDir, problem+" under its right name", advise("rename the snapshots, as the other findings say"))
+		c.addAt(Fatal, c.dataDir, problem+" under its right name", textRemedy("rename the snapshots, as the other findings say"))
 		return nil
-	case c.fromTheStart():
+	case c.hasFullHistory():
 		otherwise = "since the logs begin with the first transaction, start once with -Dzookeeper.snapshot.trust.empty=true and without damaged snapshots; 3.4 needs no flag"
 	}
 	if c.settings.file == "" {
-		otherwise = nameBothFolders + "; otherwise " + otherwise
+		otherwise = specifyBothDirs + "; otherwise " + otherwise
 	}
 	c.addAt(Fatal, c.dataDir, problem, remedy{text: otherwise})
 	return nil
@@ -206,7 +206,7 @@ func (c *checker) checkTree() {
 		return
 	}
 	if r.firstMismatch != nil {
-		c.addDamage(Loss, r.firstMismatch, "", advise("%s; %s", c.compareWithReplica(), resync))
+		c.addDamage(Loss, r.firstMismatch, "", textRemedy("%s; %s", c.compareWithReplica(), resync))
 	}
 	err := r.stopAtEnd(c.Dir, 0)
 	if err == nil {

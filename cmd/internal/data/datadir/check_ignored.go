@@ -16,9 +16,9 @@ import (
 func (c *checker) checkIgnored(ctx context.Context) error {
 	for _, folder := range slices.Compact([]string{c.dataDir, c.logDir}) {
 		switch {
-		case c.expected != "":
-			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expected)
-			c.addAt(Loss, folder, problem, moveData(folder, c.expected))
+		case c.expectedDir != "":
+			problem := fmt.Sprintf("a server reads only %s, which has no data, so it starts without znodes", c.expectedDir)
+			c.addAt(Loss, folder, problem, moveData(folder, c.expectedDir))
 		case filepath.Base(folder) == versionDir:
 			if err := c.checkNeighbours(ctx, folder); err != nil {
 				return err
@@ -73,7 +73,7 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 		return context.Cause(ctx)
 	}
 	if err != nil {
-		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), advise("check as a user who may read them"))
+		c.addAt(Warning, path, "the server ignores these files, and they cannot be read to see whether it needs them: "+failure.ReasonOf(err), textRemedy("check as a user who may read them"))
 		return nil
 	}
 	last := max(span.Last.Zxid, slices.MaxFunc(slices.Concat(other.snapshots, other.logs), byZxid).Zxid)
@@ -84,7 +84,7 @@ func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir)
 		}
 	}
 	if !newer {
-		c.addAt(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), advise("none"))
+		c.addAt(Info, path, fmt.Sprintf("the server ignores these older files, which go up to %#x", last), textRemedy("none"))
 		return nil
 	}
 	problem := fmt.Sprintf("the server ignores these files, although they go up to %#x, and its own tree of %d znodes is at %#x", last, c.Znodes, c.At.Zxid)

@@ -21,9 +21,9 @@ type logCheck struct {
 	damaged     map[string]int // the number of damaged places, by file
 	fatalAt     []int          // indexes of the findings that suggest truncating the current log
 
-	hidden *Damage // where the server stops reading the current log
-	lost   int     // intact records after stopsAt that the snapshot does not cover
-	kept   int64   // last zxid applied before stopsAt
+	stopsAt     *Damage // where the server stops reading the current log
+	skipped     int     // intact records after stopsAt that the snapshot does not cover
+	lastApplied int64   // last zxid applied before stopsAt
 }
 
 func (c *checker) checkLogs(ctx context.Context) error {
@@ -39,42 +39,42 @@ func (c *checker) checkLogs(ctx context.Context) error {
 			l.record(t)
 		}
 	}
-	l.reportHidden()
+	l.reportSkipped()
 	return nil
 }
 
 func (l *logCheck) record(t *txn) {
 	l.Transactions++
-	if l.hidden != nil && l.hidden.File != t.file {
-		l.reportHidden()
+	if l.stopsAt != nil && l.stopsAt.File != t.file {
+		l.reportSkipped()
 	}
 	if l.prev != 0 && t.zxid <= l.prev {
-		l.damage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), harm: gap})
+		l.damage(&Damage{File: t.file, Offset: t.offset, Text: fmt.Sprintf("transaction %#x comes after %#x", t.zxid, l.prev), kind: gap})
 	} else {
 		l.checkGap(t)
 	}
 	if l.possibleGap != nil {
-		l.softenRemedies(t)
+		l.preferLosslessFix(t)
 	}
 	l.prev = t.zxid
 	l.possibleGap = nil
 	switch {
-	case l.hidden == nil:
+	case l.stopsAt == nil:
 		l.replay.applyTxn(t)
 	case t.zxid > l.replay.base.Zxid:
-		l.lost++
+		l.skipped++
 	}
 }
 
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
-	if (l.possibleGap != nil && l.possibleGap.harm != cut) || (l.prev == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
+	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prev == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
 		return
 	}
 	if t.zxid > base.Zxid {
 		if bad := l.gapBefore(max(l.prev, base.Zxid), t); bad != nil {
 			l.addDamage(Loss, bad, "; the server starts without them, so changes are undone and deleted znodes come back",
-				advise("restore the missing log; or %s", resync))
+				textRemedy("restore the missing log; or %s", resync))
 			return
 		}
 	}
@@ -82,23 +82,23 @@ func (l *logCheck) checkGap(t *txn) {
 		return
 	}
 	if bad := l.gapBefore(l.prev, t); bad != nil {
-		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", advise("none, but --at cannot reach them"))
+		l.addDamage(Info, bad, "; a later snapshot has their changes, as after a copy from the leader", textRemedy("none, but --at cannot reach them"))
 	}
 }
 
 func (l *logCheck) damage(bad *Damage) {
-	if bad.harm == overlong && bad.length <= l.settings.longestRecord() {
+	if bad.kind == overlong && bad.length <= l.settings.maxRecordLength() {
 		return
 	}
 	if len(l.fatalAt) > 0 && l.Findings[l.fatalAt[0]].File != bad.File {
 		l.fatalAt = nil
 	}
-	l.possibleGap = firstDoubt(l.possibleGap, bad)
-	if l.hidden != nil && l.hidden.File != bad.File {
-		l.reportHidden()
+	l.possibleGap = firstPossibleGap(l.possibleGap, bad)
+	if l.stopsAt != nil && l.stopsAt.File != bad.File {
+		l.reportSkipped()
 	}
 	l.damaged[bad.File]++
-	if l.hidden != nil || l.damaged[bad.File] > maxFindingsPerLog {
+	if l.stopsAt != nil || l.damaged[bad.File] > maxFindingsPerLog {
 		return
 	}
 	base := l.replay.base
@@ -106,29 +106,29 @@ func (l *logCheck) damage(bad *Damage) {
 	i := slices.IndexFunc(opened, func(f File) bool { return f.Path == bad.File })
 	replaced := i < 0 || (i+1 < len(opened) && opened[i+1].Zxid <= base.Zxid+1) // the snapshot covers this whole log
 	switch {
-	case bad.harm == torn && bad.Offset == 0:
+	case bad.kind == tornWrite && bad.Offset == 0:
 		l.addDamage(Info, bad, "; a crash leaves this, and 3.9 deletes it, but 3.8.0 ends with an EOFException", moveAside(bad.File, "; it has no transaction"))
-	case bad.harm == torn:
-		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", advise("none"))
-	case bad.harm == gap:
+	case bad.kind == tornWrite:
+		l.addDamage(Info, bad, "; a crash leaves this, before any client has the answer", textRemedy("none"))
+	case bad.kind == gap:
 		l.addDamage(Warning, bad, "", remedy{text: l.compareWithReplica()})
 	case i < 0:
-		l.addDamage(Warning, bad, "; only older snapshots need this log", advise("none for the server, but --at cannot pass this place"))
-	case bad.harm == cut:
-		l.addDamage(Warning, bad, "; the server starts without whatever followed", advise("if the file is a copy, copy it again"))
-	case bad.harm == hiding:
-		l.hidden = bad
-		l.kept = l.replay.at.Zxid
-	case bad.harm == overlong:
+		l.addDamage(Warning, bad, "; only older snapshots need this log", textRemedy("none for the server, but --at cannot pass this place"))
+	case bad.kind == truncated:
+		l.addDamage(Warning, bad, "; the server starts without whatever followed", textRemedy("if the file is a copy, copy it again"))
+	case bad.kind == hidesRecords:
+		l.stopsAt = bad
+		l.lastApplied = l.replay.at.Zxid
+	case bad.kind == overlong:
 		l.addDamage(Fatal, bad, "", remedy{text: raiseMaxBuffer(bad.length)})
 	case bad.zipped:
 		l.addDamage(Fatal, bad, "", unzip(bad.File))
 	case replaced:
 		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; nothing is lost, since "+base.Path+" has its changes"))
-	case bad.endsLogs():
+	case bad.atEndOfLogs():
 		l.addDamage(Fatal, bad, "", moveAside(bad.File, "; it has no transaction"))
 	default:
-		l.addDamage(Fatal, bad, "", advise("%s; otherwise, in a copy, %s, which loses all after %#x", resync, cutAt(bad), max(l.prev, base.Zxid)))
+		l.addDamage(Fatal, bad, "", textRemedy("%s; otherwise, in a copy, %s, which loses all after %#x", resync, truncateHint(bad), max(l.prev, base.Zxid)))
 		if bad.Offset > 0 {
 			l.fatalAt = append(l.fatalAt, len(l.Findings)-1)
 		}
@@ -138,7 +138,7 @@ func (l *logCheck) damage(bad *Damage) {
 // preferLosslessFix handles t, the first intact record after damage. If the snapshot covers everything before
 // t, the damaged part is not needed. The suggestion to truncate the log is then replaced with one to drop its
 // beginning.
-func (l *logCheck) softenRemedies(t *txn) {
+func (l *logCheck) preferLosslessFix(t *txn) {
 	if len(l.fatalAt) == 0 {
 		return
 	}
@@ -150,14 +150,14 @@ func (l *logCheck) softenRemedies(t *txn) {
 	for _, i := range l.fatalAt {
 		l.Findings[i].Remedy = "the same as for the first damage in this log"
 	}
-	r := dropStart(t)
+	r := dropLogPrefix(t)
 	first.Remedy = r.text
 	if l.spool == nil {
 		first.Command = r.command
 	}
 }
 
-func cutAt(bad *Damage) string {
+func truncateHint(bad *Damage) string {
 	if bad.Offset == 0 {
 		return "move this log and the later ones away"
 	}
@@ -166,15 +166,15 @@ func cutAt(bad *Damage) string {
 
 // reportSkipped adds the finding for l.stopsAt, if any. It is called at the end of a log, once the skipped
 // records have been counted.
-func (l *logCheck) reportHidden() {
+func (l *logCheck) reportSkipped() {
 	switch {
-	case l.hidden == nil:
-	case l.lost == 0:
-		l.addDamage(Warning, l.hidden, "; the snapshot has their changes", advise("none for the server, but --at cannot pass this place"))
+	case l.stopsAt == nil:
+	case l.skipped == 0:
+		l.addDamage(Warning, l.stopsAt, "; the snapshot has their changes", textRemedy("none for the server, but --at cannot pass this place"))
 	default:
-		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.lost, l.prev)
-		l.addDamage(Loss, l.hidden, effect, advise("%s; otherwise --at %#x reads the tree before the damage", resync, l.kept))
+		effect := fmt.Sprintf("; the server silently skips it and the %d transactions up to %#x", l.skipped, l.prev)
+		l.addDamage(Loss, l.stopsAt, effect, textRemedy("%s; otherwise --at %#x reads the tree before the damage", resync, l.lastApplied))
 	}
-	l.hidden = nil
-	l.lost = 0
+	l.stopsAt = nil
+	l.skipped = 0
 }

@@ -111,14 +111,14 @@ func TestCheckNamesEachDamage(t *testing.T) {
 			if worst.Severity != in.severity || !strings.Contains(worst.Problem, in.problem) || len(report.Findings) > 1 {
 				t.Errorf("findings: %+v", report.Findings)
 			}
-			if !report.Sound() && len(report.Spare) > 0 {
+			if !report.Healthy() && len(report.Spare) > 0 {
 				t.Errorf("spare: %v", report.Spare)
 			}
 			tree, err := d.Load(t.Context(), "/", Point{})
 			if err == nil {
 				err = tree.Wrong
 			}
-			stopped, refused := errors.AsType[*Incomplete](err)
+			stopped, refused := errors.AsType[*IncompleteError](err)
 			switch {
 			case refused != in.refused || (err != nil && !refused):
 				t.Errorf("load: %v", err)

@@ -71,7 +71,7 @@ func (r *snappyReader) nextBlock() error {
 	}
 	r.packed = resized(r.packed, int(length))
 	if _, err := io.ReadFull(r.in, r.packed); err != nil {
-		return unexpected(err)
+		return noEOF(err)
 	}
 	size, err := s2.DecodedLen(r.packed)
 	if err != nil || size > maxSnappyBlock {
@@ -94,7 +94,7 @@ func resized(b []byte, n int) []byte {
 }
 
 // noEOF converts io.EOF to io.ErrUnexpectedEOF, for reads in the middle of a record.
-func unexpected(err error) error {
+func noEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}

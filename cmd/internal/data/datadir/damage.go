@@ -8,12 +8,12 @@ import (
 )
 
 // damageKind classifies damage by how a server reacts to it.
-type damageSeverity int
+type damageKind int
 
 const (
-	torn     damageSeverity = iota // a write was interrupted, or is under way; no intact record follows
-	cut                            // the file ends too early; the server treats that as a normal end
-	hiding                         // the server silently skips the rest of the log
+	tornWrite    damageKind = iota // a write was interrupted, or is under way; no intact record follows
+	truncated                      // the file ends too early; the server treats that as a normal end
+	hidesRecords                   // the server silently skips the rest of the log
 	corrupt                        // in a log, the server fails to start; a snapshot is skipped
 	overlong                       // an intact record exceeds the default jute.maxbuffer
 	gap                            // transactions are missing; the server does not notice
@@ -25,18 +25,18 @@ type Damage struct {
 	Offset int64 // offset in the uncompressed content
 	Text   string
 
-	harm   damageSeverity
-	last   bool // the file is the newest log
-	atEOF  bool // the file ends within its header or a record
-	zipped bool // the whole log is compressed
-	length int  // record length, if kind is overlong
+	kind        damageKind
+	inNewestLog bool // the file is the newest log
+	atEOF       bool // the file ends within its header or a record
+	zipped      bool // the whole log is compressed
+	length      int  // record length, if kind is overlong
 }
 
 func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
 func (d *Damage) Unwrap() error { return ErrData }
 
-// MayHide reports whether transactions may be missing at this place.
-func (d *Damage) MayHide() bool { return d.harm != torn && d.harm != overlong }
+// MayHideTxns reports whether transactions may be missing at this place.
+func (d *Damage) MayHideTxns() bool { return d.kind != tornWrite && d.kind != overlong }
 
 func epochOf(zxid int64) int64 { return zxid >> 32 }
 
@@ -55,7 +55,7 @@ func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 		return nil
 	}
 	text := fmt.Sprintf("the transactions between %#x and %#x are missing", prev, t.zxid)
-	return &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+	return &Damage{File: t.file, Offset: t.offset, Text: text, kind: gap}
 }
 
 // gapAtEnd returns the damage if a snapshot has transactions after the last logged one, or else nil.
@@ -64,7 +64,7 @@ func (d *Dir) gapAtEnd(last int64) *Damage {
 	if !ahead {
 		return nil
 	}
-	return &Damage{File: f.Path, Text: fmt.Sprintf("the transactions between %#x and %#x are missing in the logs", last, f.Zxid), harm: gap}
+	return &Damage{File: f.Path, Text: fmt.Sprintf("the transactions between %#x and %#x are missing in the logs", last, f.Zxid), kind: gap}
 }
 
 // snapshotAhead returns a snapshot proving that there was a transaction between the zxids prev and next. The
@@ -92,4 +92,4 @@ func (d *Dir) lastChangeBefore(f File) int64 {
 
 // atEndOfLogs reports whether the damage is a truncation of the newest log, which a crash or a full disk can
 // cause.
-func (d *Damage) endsLogs() bool { return d.last && d.atEOF }
+func (d *Damage) atEndOfLogs() bool { return d.inNewestLog && d.atEOF }

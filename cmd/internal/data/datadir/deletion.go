@@ -216,17 +216,19 @@ func (s *deletionSearch) sumBefore(d Deletion) (sum Deletion) {
 }
 
 // NotFoundError reports that a znode does not exist in the replayed tree. It wraps [ops.ErrNoNode].
-type Absent struct {
+type NotFoundError struct {
 	Path     string
 	At       Point
 	Deletion *Deletion // how the znode was deleted; nil if that is not in the logs
 }
 
-func (e *Absent) Error() string { return fmt.Sprintf("there is no znode %s at %v", e.Path, e.At) }
-func (e *Absent) Unwrap() error { return ops.ErrNoNode }
+func (e *NotFoundError) Error() string {
+	return fmt.Sprintf("there is no znode %s at %v", e.Path, e.At)
+}
+func (e *NotFoundError) Unwrap() error { return ops.ErrNoNode }
 
-func (d *Dir) absent(ctx context.Context, root string, at Point) error {
-	e := &Absent{Path: root, At: at}
+func (d *Dir) notFoundError(ctx context.Context, root string, at Point) error {
+	e := &NotFoundError{Path: root, At: at}
 	if found, _, err := d.findDeletion(ctx, root, Point{Zxid: at.Zxid}); err == nil && found.Znodes > 0 {
 		e.Deletion = &found
 	}

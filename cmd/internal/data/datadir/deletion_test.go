@@ -69,7 +69,7 @@ func TestBeforeDeleteIsBeforeTheFirstDeleteOfTheRun(t *testing.T) {
 		}
 	}
 	_, err := history(t, smallTree+depthFirst).Load(t.Context(), "/app", Point{})
-	if absent, ok := errors.AsType[*Absent](err); !ok || absent.Deletion.Before().Zxid != 5 {
+	if absent, ok := errors.AsType[*NotFoundError](err); !ok || absent.Deletion.Before().Zxid != 5 {
 		t.Error(err)
 	}
 	wantRefusal(t, history(t, smallTree), Point{BeforeDelete: true}, "no client has deleted")
@@ -102,7 +102,7 @@ func TestDeletionIsWholeIfThePeriodBeginsWithinIt(t *testing.T) {
 	for _, err := range l.Changes() {
 		must(t, err)
 	}
-	if whole, err := l.Whole(t.Context(), l.Deletions()[0]); err != nil || whole.Znodes != 5 || whole.Before().Zxid != 5 {
+	if whole, err := l.FullDeletion(t.Context(), l.Deletions()[0]); err != nil || whole.Znodes != 5 || whole.Before().Zxid != 5 {
 		t.Errorf("%v, %v", whole, err)
 	}
 }

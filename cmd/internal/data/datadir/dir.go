@@ -40,8 +40,8 @@ type Dir struct {
 	snapshots, logs []File // oldest first
 	dataDir, logDir string // including the version-2 element; "" for a single file
 	logDirKnown     bool   // logDir was specified, so having no logs does not suggest a forgotten dataLogDir
-	inSubfolder     bool   // the data was found in a subdirectory of the path that the user gave
-	expected        string // the empty versionDir that a server would read instead of dataDir, or ""
+	inSubdir        bool   // the data was found in a subdirectory of the path that the user gave
+	expectedDir     string // the empty versionDir that a server would read instead of dataDir, or ""
 	settings        settings
 
 	spool    *os.File        // temporary file with the unpacked archive; nil if not an archive
@@ -91,7 +91,7 @@ func sameFile(a, b string) bool {
 
 func (d *Dir) empty() bool { return len(d.snapshots)+len(d.logs) == 0 }
 
-func (d *Dir) single() bool { return d.dataDir == "" }
+func (d *Dir) isSingleFile() bool { return d.dataDir == "" }
 
 // complements reports whether one directory contains only snapshots and the other only logs.
 func (d *Dir) complements(other *Dir) bool {
@@ -99,9 +99,9 @@ func (d *Dir) complements(other *Dir) bool {
 }
 
 // logsElsewhere reports whether the server probably has a dataLogDir that the user has not named.
-func (d *Dir) logsElsewhere() bool { return len(d.logs) == 0 && !d.single() && !d.logDirKnown }
+func (d *Dir) logsElsewhere() bool { return len(d.logs) == 0 && !d.isSingleFile() && !d.logDirKnown }
 
-const nameBothFolders = "if the server has a dataLogDir, name both as DATADIR,DATALOGDIR, or name its zoo.cfg"
+const specifyBothDirs = "if the server has a dataLogDir, name both as DATADIR,DATALOGDIR, or name its zoo.cfg"
 
 // logsAfter returns the logs that a server opens after a snapshot with this zxid.
 func (d *Dir) logsAfter(zxid int64) []File {

@@ -25,7 +25,7 @@ func (d *Dir) readEpoch(name string) (int64, error) {
 	if f, ok := d.archived[name]; ok {
 		return parseNumber(io.NewSectionReader(f.section, 0, f.Size))
 	}
-	if d.single() || d.archived != nil {
+	if d.isSingleFile() || d.archived != nil {
 		return 0, fs.ErrNotExist
 	}
 	return readNumber(filepath.Join(d.dataDir, name))

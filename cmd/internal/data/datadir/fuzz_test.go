@@ -89,11 +89,11 @@ func withChecksums(log []byte) []byte {
 func TestNoCutOfASnapshotPassesForAnother(t *testing.T) {
 	for _, s := range samples() {
 		f := open(t, copyOf(t, s.version)).snapshots[1]
-		whole, err := startReplay(t.Context(), snapshot{File: f}, below("/"))
+		whole, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
 		must(t, err)
 		for size := f.Size - 1; size >= 0; size -= 7 {
 			must(t, os.Truncate(f.Path, size))
-			r, err := startReplay(t.Context(), snapshot{File: f}, below("/"))
+			r, err := startReplay(t.Context(), snapshot{File: f}, subtreeMatcher("/"))
 			if (err == nil && r.digests != whole.digests) || (err != nil && !errors.Is(err, ErrData)) { // trailers are optional
 				t.Fatalf("%s cut to %d bytes: %v", f.Path, size, err)
 			}

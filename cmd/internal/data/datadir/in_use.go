@@ -8,9 +8,9 @@ import (
 	"strconv"
 )
 
-// Writer returns the process id of a server that has the newest log open, or 0. It needs Linux, and the
+// WriterPID returns the process id of a server that has the newest log open, or 0. It needs Linux, and the
 // permission to see that process.
-func (d *Dir) Writer() int {
+func (d *Dir) WriterPID() int {
 	if len(d.logs) == 0 || runtime.GOOS != "linux" {
 		return 0
 	}

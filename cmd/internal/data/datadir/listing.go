@@ -50,7 +50,7 @@ func (l *Listing) Deletions() []Deletion { return l.recursive.All() }
 
 // FullDeletion extends d, which comes from [Listing.Deletions], with any of its deletes that precede the
 // filter's time range.
-func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
+func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error) {
 	if l.Since.IsZero() {
 		return d, nil
 	}
@@ -74,5 +74,5 @@ func (l *Listing) Whole(ctx context.Context, d Deletion) (Deletion, error) {
 // listing is empty or the logs do not cover the start of the requested range.
 func (l *Listing) Coverage(ctx context.Context) (s Span, misleads bool, err error) {
 	s, err = l.dir.Span(ctx)
-	return s, !l.listed || (s.Lacks(l.Filter) && !l.dir.single()), err
+	return s, !l.listed || (s.MissesStartOf(l.Filter) && !l.dir.isSingleFile()), err
 }

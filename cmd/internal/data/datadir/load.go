@@ -16,7 +16,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 	if err := d.loadable(); err != nil {
 		return nil, err
 	}
-	l := &loader{Dir: d, target: at.Zxid, keeps: below(root)}
+	l := &loader{Dir: d, target: at.Zxid, needsValue: subtreeMatcher(root)}
 	if at.BeforeDelete {
 		if err := l.beforeDeletion(ctx, root); err != nil {
 			return nil, err
@@ -38,7 +38,7 @@ func (d *Dir) Load(ctx context.Context, root string, at Point) (*Subtree, error)
 	s := newSubtree(r, root)
 	s.Notes = l.notes
 	if s.top == nil && s.Wrong == nil {
-		return nil, d.absent(ctx, root, r.at)
+		return nil, d.notFoundError(ctx, root, r.at)
 	}
 	if s.top == nil {
 		return nil, s.Wrong
@@ -50,8 +50,8 @@ func (d *Dir) loadable() error {
 	switch {
 	case d.logsElsewhere():
 		newest := d.snapshots[len(d.snapshots)-1]
-		return errtext.New(ErrData, "it has no logs, so later changes are unknown: %s; or read %s alone", nameBothFolders, newest.Path)
-	case d.single() && len(d.logs) > 0:
+		return errtext.New(ErrData, "it has no logs, so later changes are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
+	case d.isSingleFile() && len(d.logs) > 0:
 		return errtext.New(ErrData, "it is a log, and a tree needs a snapshot, too: name the data directory")
 	}
 	return nil
@@ -61,9 +61,9 @@ func (d *Dir) loadable() error {
 type loader struct {
 	*Dir
 
-	target int64 // zxid to replay up to; 0 means the end of the logs
-	keeps  func([]byte) bool
-	notes  []string
+	target     int64 // zxid to replay up to; 0 means the end of the logs
+	needsValue func([]byte) bool
+	notes      []string
 }
 
 func (l *loader) addNote(format string, args ...any) {
@@ -71,19 +71,19 @@ func (l *loader) addNote(format string, args ...any) {
 }
 
 func (l *loader) load(ctx context.Context) (*replay, error) {
-	base, err := l.newest(ctx, l.snapshots)
+	base, err := l.newestUsable(ctx, l.snapshots)
 	if err != nil {
 		return nil, err
 	}
-	if l.single() && base.end > base.Zxid {
+	if l.isSingleFile() && base.end > base.Zxid {
 		l.addNote("clients were writing during the snapshot: it has only some of the changes from %#x to %#x", base.Zxid+1, base.end)
 	}
-	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.single() {
+	if l.target == 0 || base.endKnown || base.Zxid == 0 || l.isSingleFile() {
 		return l.replayFrom(ctx, base)
 	}
 	// A snapshot from before 3.6 does not record its last zxid, so base may contain changes after the target.
 	// The previous snapshot is safe, because it was finished before base began.
-	older, err := l.newest(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
+	older, err := l.newestUsable(ctx, l.snapshots[:slices.Index(l.snapshots, base.File)])
 	if err == nil {
 		if r, err := l.replayFrom(ctx, older); err == nil && r.firstMismatch == nil {
 			return r, nil
@@ -94,7 +94,7 @@ func (l *loader) load(ctx context.Context) (*replay, error) {
 }
 
 // newestUsable returns the newest snapshot in files that is intact and contains no change after the target.
-func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
+func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, error) {
 	var damaged []error
 	var tooNew int64
 	for _, f := range slices.Backward(files) {
@@ -119,7 +119,7 @@ func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 		}
 	}
 	switch {
-	case l.fromTheStart():
+	case l.hasFullHistory():
 		l.noteSkipped(damaged)
 		return snapshot{endKnown: true}, nil
 	case len(damaged) > 0:
@@ -127,7 +127,7 @@ func (l *loader) newest(ctx context.Context, files []File) (snapshot, error) {
 	case tooNew != 0:
 		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which has changes up to %#x", l.target, tooNew)
 	}
-	return snapshot{}, errtext.New(ErrData, "it has logs, but no snapshot: %s", nameBothFolders)
+	return snapshot{}, errtext.New(ErrData, "it has logs, but no snapshot: %s", specifyBothDirs)
 }
 
 func (l *loader) noteSkipped(damaged []error) {
@@ -138,12 +138,12 @@ func (l *loader) noteSkipped(damaged []error) {
 
 // hasFullHistory reports whether the logs begin with the server's first transaction. ZooKeeper 3.4 needs no
 // snapshot in that case.
-func (d *Dir) fromTheStart() bool {
+func (d *Dir) hasFullHistory() bool {
 	return len(d.logs) > 0 && epochOf(d.logs[0].Zxid) <= 1 && counterOf(d.logs[0].Zxid) == 1
 }
 
 func (l *loader) replayFrom(ctx context.Context, base snapshot) (*replay, error) {
-	r, err := startReplay(ctx, base, l.keeps)
+	r, err := startReplay(ctx, base, l.needsValue)
 	if err != nil {
 		return nil, err
 	}
@@ -166,13 +166,13 @@ func (d *Dir) checkLogsReach(end int64) error {
 	for _, f := range slices.Backward(d.snapshots) {
 		if f.Zxid > end && counterOf(f.Zxid) != 0 {
 			text := fmt.Sprintf("the snapshot is damaged, and the logs end before it, at %#x", end)
-			return incomplete(&Damage{File: f.Path, Text: text, harm: gap}, end)
+			return incomplete(&Damage{File: f.Path, Text: text, kind: gap}, end)
 		}
 	}
 	for _, f := range d.logs {
 		if f.Zxid > end+1 && counterOf(f.Zxid) != 1 {
 			text := fmt.Sprintf("the transactions between %#x and %#x are missing", end, f.Zxid)
-			return incomplete(&Damage{File: f.Path, Text: text, harm: gap}, end)
+			return incomplete(&Damage{File: f.Path, Text: text, kind: gap}, end)
 		}
 	}
 	return nil

@@ -99,7 +99,7 @@ func checkDigests(t *testing.T, d *Dir, hasDigests bool) {
 	for _, f := range d.snapshots {
 		base, err := readSnapshot(t.Context(), f, nil)
 		must(t, err)
-		r, err := startReplay(t.Context(), base, below("/"))
+		r, err := startReplay(t.Context(), base, subtreeMatcher("/"))
 		must(t, err)
 		for x, err := range d.transactions(t.Context(), d.logsAfter(f.Zxid)) {
 			must(t, err)

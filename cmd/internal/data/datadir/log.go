@@ -32,9 +32,9 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 		r := &logReader{in: bufio.NewReaderSize(nil, readBytes)}
 		for i, f := range logs {
 			r.last = f == d.logs[len(d.logs)-1]
-			r.successor = 0
+			r.nextLogZxid = 0
 			if i+1 < len(logs) {
-				r.successor = logs[i+1].Zxid
+				r.nextLogZxid = logs[i+1].Zxid
 			}
 			more, err := r.readFile(ctx, f, yield)
 			if err != nil {
@@ -48,13 +48,13 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 }
 
 type logReader struct {
-	file      io.ReaderAt
-	in        *bufio.Reader
-	offset    int64  // file offset of the next record
-	last      bool   // the file is the newest log
-	successor int64  // the first zxid of the next log, or 0
-	large     []byte // buffer for records larger than readBytes
-	txn       txn
+	file        io.ReaderAt
+	in          *bufio.Reader
+	offset      int64  // file offset of the next record
+	last        bool   // the file is the newest log
+	nextLogZxid int64  // the first zxid of the next log, or 0
+	large       []byte // buffer for records larger than readBytes
+	txn         txn
 }
 
 // readFile yields the records of one log, and reports whether yield wants more.
@@ -93,8 +93,8 @@ func (r *logReader) from(offset int64) io.Reader {
 	return io.NewSectionReader(r.file, offset, math.MaxInt64-offset)
 }
 
-func (r *logReader) damage(h damageSeverity, format string, args ...any) *Damage {
-	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), harm: h, last: r.last, atEOF: h == cut}
+func (r *logReader) damage(h damageKind, format string, args ...any) *Damage {
+	return &Damage{File: r.txn.file, Offset: r.offset, Text: fmt.Sprintf(format, args...), kind: h, inNewestLog: r.last, atEOF: h == truncated}
 }
 
 func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
@@ -103,7 +103,7 @@ func (r *logReader) readHeader(ctx context.Context) (bad *Damage, err error) {
 	case err != nil && !errors.Is(err, io.EOF):
 		return nil, err
 	case len(header) == 0 && r.last:
-		bad = r.damage(torn, "the log is empty")
+		bad = r.damage(tornWrite, "the log is empty")
 	case len(header) == 0:
 		bad = r.damage(corrupt, "the log is empty")
 	case len(header) < headerBytes:
@@ -132,7 +132,7 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 		return intact, bad, err
 	}
 	resume := int64(-1)
-	if bad != nil || prev+1 != r.successor { // no need to search the padding if the next log continues without a gap
+	if bad != nil || prev+1 != r.nextLogZxid { // no need to search the padding if the next log continues without a gap
 		resume, err = r.search(ctx, start+1, prev)
 		if err != nil {
 			return false, nil, err
@@ -145,8 +145,8 @@ func (r *logReader) next(ctx context.Context) (intact bool, bad *Damage, err err
 			return intact, bad, err
 		}
 	}
-	if resume >= 0 && (bad == nil || bad.harm < hiding) {
-		bad = r.damage(hiding, "a record is unreadable, and intact ones follow it")
+	if resume >= 0 && (bad == nil || bad.kind < hidesRecords) {
+		bad = r.damage(hidesRecords, "a record is unreadable, and intact ones follow it")
 	}
 	r.txn.zxid = prev
 	r.seek(resume)
@@ -165,7 +165,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	case length == 0 && sum == 0:
 		return false, nil, nil
 	case length == 0:
-		return false, r.damage(torn, "the last record is incomplete"), nil
+		return false, r.damage(tornWrite, "the last record is incomplete"), nil
 	case length < 0 || (length > apacheMaxRecord && !r.verify(r.offset, sum, length)):
 		return false, r.damage(corrupt, "a record has the impossible length %d", length), nil
 	}
@@ -176,7 +176,7 @@ func (r *logReader) readRecord() (intact bool, bad *Damage, err error) {
 	body := record[recordHeadBytes : recordHeadBytes+length]
 	switch {
 	case record[len(record)-1] != endMark:
-		return false, r.damage(torn, "the last record is incomplete"), nil
+		return false, r.damage(tornWrite, "the last record is incomplete"), nil
 	case uint64(adler32.Checksum(body)) != sum:
 		return false, r.damage(corrupt, "a record has a wrong checksum"), nil
 	}
@@ -206,10 +206,10 @@ func (r *logReader) readBytes(n int) ([]byte, error) {
 
 func (r *logReader) endOfFile(err error, inRecord bool) (bool, *Damage, error) {
 	switch {
-	case !errors.Is(unexpected(err), io.ErrUnexpectedEOF):
+	case !errors.Is(noEOF(err), io.ErrUnexpectedEOF):
 		return false, nil, err
 	case inRecord:
-		return false, r.damage(cut, "the log ends within a record"), nil
+		return false, r.damage(truncated, "the log ends within a record"), nil
 	}
 	return false, nil, nil
 }

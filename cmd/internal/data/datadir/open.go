@@ -29,7 +29,7 @@ func Open(ctx context.Context, name string) (*Dir, error) {
 	case err != nil:
 		return nil, err
 	case info.IsDir():
-		return openFolder(name)
+		return openDir(name)
 	case !info.Mode().IsRegular():
 		return nil, errtext.New(ErrData, "not a regular file: save the data to a file first")
 	}
@@ -46,7 +46,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	if content == "" && isArchive(f) {
 		return openArchive(ctx, name, f, size)
 	}
-	if packer := otherPacker(f); content == "" && packer != "" {
+	if packer := unsupportedArchiveFormat(f); content == "" && packer != "" {
 		return nil, errtext.New(ErrData, "it is packed with %s, and only .tar and .tar.gz are read: unpack it, and name the data directory", packer)
 	}
 	kind, zxid := parseName(filepath.Base(name))
@@ -60,7 +60,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	return openConfig(name)
 }
 
-func openFolder(name string) (*Dir, error) {
+func openDir(name string) (*Dir, error) {
 	d, err := list(name)
 	if err != nil || !d.empty() {
 		return d, err
@@ -82,16 +82,16 @@ func openFolder(name string) (*Dir, error) {
 	if err != nil {
 		return nil, err
 	}
-	found.inSubfolder = true
-	if isServerFolder(name, found.dataDir) {
-		found.expected = d.dataDir
+	found.inSubdir = true
+	if looksLikeDataDir(name, found.dataDir) {
+		found.expectedDir = d.dataDir
 	}
 	return found, nil
 }
 
 // looksLikeDataDir reports whether folder, which has no data where a server expects it, looks like a dataDir
 // rather than the parent of one. data is the subdirectory where files were found.
-func isServerFolder(folder, data string) bool {
+func looksLikeDataDir(folder, data string) bool {
 	_, err := os.Stat(filepath.Join(folder, versionDir))
 	renamed := filepath.Dir(data) == filepath.Clean(folder) && strings.HasPrefix(filepath.Base(data), versionDir)
 	return err == nil || renamed || filepath.Base(folder) == versionDir
@@ -138,10 +138,10 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 		d = join(data, logs)
 	}
 	if d.empty() {
-		if d, err = openFolder(dataDir); err != nil {
+		if d, err = openDir(dataDir); err != nil {
 			return nil, err
 		}
-		d.expected = data.dataDir
+		d.expectedDir = data.dataDir
 		return d, nil
 	}
 	d.logDirKnown = true
@@ -181,12 +181,12 @@ func list(folder string) (*Dir, error) {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, err
 	case isVersionDir && hasInner && outside.empty() && !inside.empty():
-		inside.expected = outside.dataDir
+		inside.expectedDir = outside.dataDir
 		return inside, nil
 	case isVersionDir:
 		return outside, nil
 	case hasInner && inside.empty() && !outside.empty():
-		outside.expected = inner
+		outside.expectedDir = inner
 		return outside, nil
 	case hasInner:
 		return inside, nil

@@ -73,10 +73,10 @@ func (d *Dir) logsAround(ctx context.Context, p Point) []File {
 // 0, meaning the end of the logs.
 func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 	var last int64
-	var doubt *Damage
+	var possibleGap *Damage
 	for t, err := range d.transactions(ctx, d.logsAround(ctx, p)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
-			doubt = firstDoubt(doubt, bad)
+			possibleGap = firstPossibleGap(possibleGap, bad)
 			continue
 		}
 		switch {
@@ -84,12 +84,12 @@ func (d *Dir) zxidAt(ctx context.Context, p Point) (int64, error) {
 			return 0, err
 		case !t.after(p):
 			last = t.zxid
-			doubt = nil
+			possibleGap = nil
 			continue
 		case last == 0:
 			return 0, errtext.New(ErrData, "%v is before the oldest logged transaction, %v", p, t.point())
 		}
-		if bad := d.breakBefore(last, t, doubt); bad != nil {
+		if bad := d.discontinuityBefore(last, t, possibleGap); bad != nil {
 			return 0, fmt.Errorf("the tree at %v is unknown: %w", p, incomplete(bad, last))
 		}
 		return last, nil

@@ -12,12 +12,12 @@ import (
 // recursiveDeletes detects recursive deletes in a stream of changes. Its memory use grows with the number of
 // parent znodes, not with the number of deleted znodes.
 type recursiveDeletes struct {
-	runs  deleteRuns[orphans]
+	runs  deleteRuns[deletesByParent]
 	found []Deletion
 }
 
 // deletesByParent sums up a run's deletes under each parent znode that the run has not deleted yet.
-type orphans map[string]*deletedChildren
+type deletesByParent map[string]*deletedChildren
 
 type deletedChildren struct {
 	sum      Deletion
@@ -32,7 +32,7 @@ func (r *recursiveDeletes) Add(c *Change) {
 		return
 	}
 	if *run == nil {
-		*run = make(orphans)
+		*run = make(deletesByParent)
 	}
 	d := c.deletion()
 	if children := (*run)[d.Path]; children != nil {
@@ -50,7 +50,7 @@ func (r *recursiveDeletes) Add(c *Change) {
 	}
 }
 
-func (r *recursiveDeletes) endRun(run *orphans) {
+func (r *recursiveDeletes) endRun(run *deletesByParent) {
 	for _, children := range *run {
 		r.found = append(r.found, children.subtrees...)
 	}

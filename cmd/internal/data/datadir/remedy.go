@@ -30,7 +30,7 @@ type remedy struct {
 	command string // sh command that applies the fix; set only if it loses no data
 }
 
-func advise(format string, args ...any) remedy { return remedy{text: fmt.Sprintf(format, args...)} }
+func textRemedy(format string, args ...any) remedy { return remedy{text: fmt.Sprintf(format, args...)} }
 
 const resync = "in an ensemble with a healthy quorum, move this server's version-2 away, and it copies the leader's tree"
 
@@ -43,7 +43,7 @@ func (c *checker) compareWithReplica() string {
 const asideDir = "set-aside"
 
 // stripVersionDir removes a trailing version-2 element, giving the dataDir or dataLogDir as configured.
-func serverFolder(folder string) string {
+func stripVersionDir(folder string) string {
 	if filepath.Base(folder) == versionDir {
 		return filepath.Dir(folder)
 	}
@@ -51,7 +51,7 @@ func serverFolder(folder string) string {
 }
 
 func asidePath(file string) string {
-	return filepath.Join(serverFolder(filepath.Dir(file)), asideDir, filepath.Base(file))
+	return filepath.Join(stripVersionDir(filepath.Dir(file)), asideDir, filepath.Base(file))
 }
 
 // shellPath quotes a path for sh, in a form that cannot be mistaken for a flag.
@@ -74,7 +74,7 @@ func rename(file, to, text string) remedy {
 }
 
 // dropLogPrefix returns a remedy that replaces t's log with a copy that begins at t.
-func dropStart(t *txn) remedy {
+func dropLogPrefix(t *txn) remedy {
 	old := hints.File(asidePath(t.file))
 	log := filepath.Join(filepath.Dir(t.file), fmt.Sprintf("log.%x", t.zxid))
 	return remedy{

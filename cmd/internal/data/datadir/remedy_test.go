@@ -98,7 +98,7 @@ func (m mishap) happenAndRepair(t *testing.T, dir string) {
 		followCommand(t, f.Command)
 	}
 	after := check(t, config)
-	if !after.Sound() || slices.ContainsFunc(after.Findings, func(f Finding) bool { return f.Command != "" }) {
+	if !after.Healthy() || slices.ContainsFunc(after.Findings, func(f Finding) bool { return f.Command != "" }) {
 		t.Fatalf("after %+v:\n%+v", report.Findings, after.Findings)
 	}
 	wantTree(t, open(t, config), Point{}, readFile(t, dir, "end.yaml"))
@@ -153,7 +153,7 @@ func TestCuttingALogLosesOnlyWhatTheRemedySays(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "it's a $folder")
 	must(t, os.CopyFS(dir, os.DirFS(filepath.Join(samplesDir, "3.9", "data"))))
 	promised := damageAndCut(t, dir)
-	if report := check(t, dir); !report.Sound() {
+	if report := check(t, dir); !report.Healthy() {
 		t.Errorf("%+v", report.Findings)
 	}
 	wantTree(t, open(t, dir), Point{}, promised)
@@ -229,7 +229,7 @@ func TestSnapshotOfANewLeaderShowsAGap(t *testing.T) {
 		d = open(t, dir)
 		var gaps int
 		for _, err := range d.Changes(t.Context(), Filter{}) {
-			if bad, ok := errors.AsType[*Damage](err); ok && bad.MayHide() {
+			if bad, ok := errors.AsType[*Damage](err); ok && bad.MayHideTxns() {
 				gaps++
 			}
 		}

@@ -22,8 +22,8 @@ type replay struct {
 	lastGoodZxid  int64   // last zxid before firstMismatch
 }
 
-func startReplay(ctx context.Context, base snapshot, keeps func([]byte) bool) (*replay, error) {
-	r := &replay{tree: newTree(keeps), base: base, at: Point{Zxid: base.Zxid}}
+func startReplay(ctx context.Context, base snapshot, needsValue func([]byte) bool) (*replay, error) {
+	r := &replay{tree: newTree(needsValue), base: base, at: Point{Zxid: base.Zxid}}
 	if base.Path == "" {
 		r.createSystemNodes()
 		return r, nil
@@ -63,7 +63,7 @@ func (r *replay) applyTxn(t *txn) {
 		return
 	}
 	text = fmt.Sprintf(text, t.zxid) + ": a log is missing, or this server has diverged"
-	r.firstMismatch = &Damage{File: t.file, Offset: t.offset, Text: text, harm: gap}
+	r.firstMismatch = &Damage{File: t.file, Offset: t.offset, Text: text, kind: gap}
 	r.lastGoodZxid = prev
 }
 
@@ -74,8 +74,8 @@ func (r *replay) pastBase(t *txn) bool {
 }
 
 // firstPossibleGap returns earlier if it is set, or else bad if that may hide transactions, or else nil.
-func firstDoubt(earlier, bad *Damage) *Damage {
-	if earlier == nil && bad.MayHide() {
+func firstPossibleGap(earlier, bad *Damage) *Damage {
+	if earlier == nil && bad.MayHideTxns() {
 		return bad
 	}
 	return earlier
@@ -83,32 +83,32 @@ func firstDoubt(earlier, bad *Damage) *Damage {
 
 // discontinuityBefore returns a Damage if transactions may be missing between prev and t, and nil otherwise.
 // possibleGap is any damage already seen between the two.
-func (d *Dir) breakBefore(prev int64, t *txn, doubt *Damage) *Damage {
+func (d *Dir) discontinuityBefore(prev int64, t *txn, possibleGap *Damage) *Damage {
 	if t.zxid == prev+1 {
 		return nil
 	}
-	return cmp.Or(doubt, d.gapBefore(prev, t))
+	return cmp.Or(possibleGap, d.gapBefore(prev, t))
 }
 
 // IncompleteError reports damage that prevents a replay from continuing.
-type Incomplete struct {
+type IncompleteError struct {
 	*Damage
 
 	Last int64 // the zxid before the damage
 }
 
-func (e *Incomplete) Unwrap() error { return e.Damage }
+func (e *IncompleteError) Unwrap() error { return e.Damage }
 
-func incomplete(bad *Damage, last int64) error { return &Incomplete{bad, last} }
+func incomplete(bad *Damage, last int64) error { return &IncompleteError{bad, last} }
 
 // run replays the logs up to the zxid target, or to their end if target is 0. It returns the harmless damage
 // that it skipped.
 func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damage, err error) {
-	var doubt *Damage
+	var possibleGap *Damage
 	for t, err := range d.transactions(ctx, d.logsAfter(r.base.Zxid)) {
 		if bad, ok := errors.AsType[*Damage](err); ok {
-			doubt = firstDoubt(doubt, bad)
-			if bad.harm == torn && bad.last && target == 0 {
+			possibleGap = firstPossibleGap(possibleGap, bad)
+			if bad.kind == tornWrite && bad.inNewestLog && target == 0 {
 				passed = append(passed, bad)
 			}
 			continue
@@ -120,26 +120,26 @@ func (r *replay) run(ctx context.Context, d *Dir, target int64) (passed []*Damag
 			return passed, nil
 		}
 		if t.zxid > r.at.Zxid {
-			if bad := d.breakBefore(r.at.Zxid, t, doubt); bad != nil {
+			if bad := d.discontinuityBefore(r.at.Zxid, t, possibleGap); bad != nil {
 				return nil, incomplete(bad, r.at.Zxid)
 			}
 		}
 		if target != 0 && t.zxid > target {
 			return passed, r.stopBefore(t, target)
 		}
-		if doubt != nil {
-			passed = append(passed, doubt)
-			doubt = nil
+		if possibleGap != nil {
+			passed = append(passed, possibleGap)
+			possibleGap = nil
 		}
 		r.applyTxn(t)
 	}
 	switch {
 	case target != 0 && r.at.Zxid == target:
 		return passed, nil
-	case doubt != nil && !doubt.endsLogs():
-		return nil, incomplete(doubt, r.at.Zxid)
-	case doubt != nil:
-		passed = append(passed, doubt)
+	case possibleGap != nil && !possibleGap.atEndOfLogs():
+		return nil, incomplete(possibleGap, r.at.Zxid)
+	case possibleGap != nil:
+		passed = append(passed, possibleGap)
 	}
 	return passed, r.stopAtEnd(d, target)
 }
@@ -154,7 +154,7 @@ func (r *replay) stopBefore(next *txn, target int64) error {
 }
 
 func (r *replay) stopAtEnd(d *Dir, target int64) error {
-	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.single() {
+	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.isSingleFile() {
 		advice := "name the snapshot to read it alone"
 		if !r.at.Time.IsZero() && d.snapshots[0].Zxid < r.base.Zxid {
 			advice = fmt.Sprintf("--at %#x reads a consistent tree, or %s", r.at.Zxid, advice)

@@ -63,8 +63,8 @@ func readSettings(file string, config map[string]string) settings {
 // AssumeMaxBuffer sets the jute.maxbuffer value that Check assumes for the server.
 func (d *Dir) AssumeMaxBuffer(bytes int) { d.settings.maxBuffer = bytes }
 
-// longestRecord returns the length of the longest record or value that the server reads.
-func (s *settings) longestRecord() int {
+// maxRecordLength returns the length of the longest record or value that the server reads.
+func (s *settings) maxRecordLength() int {
 	limit := cmp.Or(s.maxBuffer, wire.DefaultMaxFrame)
 	return limit + cmp.Or(s.extraSize, limit)
 }
@@ -78,7 +78,7 @@ func (c *checker) checkID() {
 	if !c.settings.needsID {
 		return
 	}
-	f := Finding{Severity: Fatal, File: filepath.Join(serverFolder(c.dataDir), "myid")}
+	f := Finding{Severity: Fatal, File: filepath.Join(stripVersionDir(c.dataDir), "myid")}
 	f.Remedy = fmt.Sprintf("write the number of this host's server.N line of %s into the file", c.settings.file)
 	if len(c.settings.ids) == 1 {
 		f.Command = writeNumber.Line(c.settings.ids[0], hints.File(f.File))

@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	sessionBytes = 12
-	nodeBytes    = 68 // the key of the ACL, and the stored Stat
-	sealBytes    = 13 // Adler-32 of all preceding bytes (8 bytes), then the string "/"
-	openACLKey   = -1
+	sessionBytes  = 12
+	nodeBytes     = 68 // the key of the ACL, and the stored Stat
+	checksumBytes = 13 // Adler-32 of all preceding bytes (8 bytes), then the string "/"
+	openACLKey    = -1
 )
 
 // snapshot describes an intact snapshot file. Snapshots are fuzzy: clients keep writing while one is taken,
@@ -53,10 +53,10 @@ func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 	if ctx.Err() != nil {
 		return snapshot{}, context.Cause(ctx)
 	}
-	bad := &Damage{File: f.Path, Offset: r.offset, Text: r.err.Error(), harm: corrupt}
+	bad := &Damage{File: f.Path, Offset: r.offset, Text: r.err.Error(), kind: corrupt}
 	if errors.Is(r.err, io.ErrUnexpectedEOF) {
 		bad.Text = "the snapshot ends too early"
-		bad.harm = cut
+		bad.kind = truncated
 	}
 	return snapshot{}, bad
 }
@@ -86,7 +86,7 @@ func (r *snapshotReader) read(ctx context.Context) {
 			r.err = ctx.Err()
 		}
 	}
-	r.readSeal()
+	r.readChecksum()
 	r.readTrailers()
 }
 
@@ -148,7 +148,7 @@ func (r *snapshotReader) readNode() bool {
 func (r *snapshotReader) readTrailers() {
 	const digestTrailer, zxidTrailer = 20, 8
 	for r.err == nil {
-		rest, err := r.in.Peek(digestTrailer + sealBytes)
+		rest, err := r.in.Peek(digestTrailer + checksumBytes)
 		if len(rest) == 0 {
 			if !errors.Is(err, io.EOF) {
 				r.err = err
@@ -156,21 +156,21 @@ func (r *snapshotReader) readTrailers() {
 			return
 		}
 		zxid := r.int64()
-		if len(rest) != zxidTrailer+sealBytes {
+		if len(rest) != zxidTrailer+checksumBytes {
 			r.readNext(digestTrailer - zxidTrailer)
 		}
-		r.readSeal()
+		r.readChecksum()
 		r.found.end = max(r.found.end, zxid)
 		r.found.endKnown = true
 	}
 }
 
-func (r *snapshotReader) readSeal() {
+func (r *snapshotReader) readChecksum() {
 	want := wire.AppendInt64(nil, int64(r.sum.Sum32()))
 	want = wire.AppendString(want, "/")
-	got := r.readNext(sealBytes)
+	got := r.readNext(checksumBytes)
 	if r.err == nil && string(got) != string(want) {
-		r.offset -= sealBytes
+		r.offset -= checksumBytes
 		r.fail("the snapshot has a wrong checksum")
 	}
 }
@@ -189,7 +189,7 @@ func (r *snapshotReader) readNext(n int) []byte {
 	b, err := r.in.Peek(n)
 	if err != nil {
 		r.offset += int64(len(b))
-		r.err = unexpected(err)
+		r.err = noEOF(err)
 		return nil
 	}
 	_, _ = r.sum.Write(b)  // it cannot fail

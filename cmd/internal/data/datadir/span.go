@@ -21,7 +21,7 @@ func (s Span) String() string {
 }
 
 // MissesStartOf reports whether the start of f's time range lies outside the logs.
-func (s Span) Lacks(f Filter) bool {
+func (s Span) MissesStartOf(f Filter) bool {
 	isBefore := func(a, b Point) bool {
 		if a.Time.IsZero() || b.Time.IsZero() {
 			return a.Zxid < b.Zxid
@@ -36,7 +36,7 @@ func (s Span) Lacks(f Filter) bool {
 
 // Span returns the range that the logs cover. It reads only the first record and the newest non-empty log.
 func (d *Dir) Span(ctx context.Context) (Span, error) {
-	s := Span{FromTheStart: d.fromTheStart()}
+	s := Span{FromTheStart: d.hasFullHistory()}
 	for t, err := range d.transactions(ctx, d.logs) {
 		if err == nil {
 			s.First = t.point()

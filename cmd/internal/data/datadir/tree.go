@@ -49,12 +49,12 @@ type tree struct {
 	scratch    []byte
 }
 
-func newTree(keeps func(path []byte) bool) *tree {
+func newTree(needsValue func(path []byte) bool) *tree {
 	return &tree{
 		znodes:     make(map[string]*znode),
 		ephemerals: make(map[int64]map[string]bool),
 		acls:       make(map[string]*[]wire.ACL),
-		needsValue: keeps,
+		needsValue: needsValue,
 	}
 }
 
@@ -97,11 +97,11 @@ func (t *tree) setData(path []byte, n *znode, data []byte) {
 	n.content[0] = crc32.Update(crc32.ChecksumIEEE(path), crc32.IEEETable, data)
 	n.content[1] = n.content[0]
 	if utf8.RuneCount(path) < len(path) {
-		n.content[1] = crc32.Update(crc32.ChecksumIEEE(inASCII(path)), crc32.IEEETable, data)
+		n.content[1] = crc32.Update(crc32.ChecksumIEEE(toASCII(path)), crc32.IEEETable, data)
 	}
 }
 
-func inASCII(path []byte) []byte {
+func toASCII(path []byte) []byte {
 	return bytes.Map(func(r rune) rune {
 		if r >= utf8.RuneSelf {
 			return '?'
@@ -225,7 +225,7 @@ func (t *tree) remove(path []byte, zxid int64) (existed bool) {
 
 func parentOf(path []byte) []byte { return path[:max(bytes.LastIndexByte(path, '/'), 0)] }
 
-// below returns a function that reports whether a path is root, or below it.
-func below(root string) func(path []byte) bool {
+// subtreeMatcher returns a function that reports whether a path is root, or below it.
+func subtreeMatcher(root string) func(path []byte) bool {
 	return func(path []byte) bool { return zpath.Within(path, root) }
 }

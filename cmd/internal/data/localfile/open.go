@@ -12,7 +12,7 @@ import (
 )
 
 // readerPollInterval is how often a named pipe is checked for a reader.
-const readerPause = 50 * time.Millisecond
+const readerPollInterval = 50 * time.Millisecond
 
 // OpenOutput opens a file for writing, with additional os.OpenFile flags. For a named pipe it polls until
 // there is a reader or ctx is done, because a signal cannot interrupt a blocking open. onWait, if set, is
@@ -39,7 +39,7 @@ func awaitReader(ctx context.Context, name string, onWait func()) (*os.File, err
 		if first && onWait != nil {
 			onWait()
 		}
-		if !await.Pause(ctx, readerPause) {
+		if !await.Pause(ctx, readerPollInterval) {
 			return nil, context.Cause(ctx)
 		}
 	}

@@ -47,7 +47,7 @@ func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
 	}
 	s.Notice(fmt.Sprintf("read %s up to %v", s.Disk, tree.At))
 	if tree.Wrong != nil {
-		return tree, closeTree, diverged{s.DiskFailure(s.Disk, tree.Wrong)}
+		return tree, closeTree, divergedError{s.DiskFailure(s.Disk, tree.Wrong)}
 	}
 	return tree, closeTree, nil
 }
@@ -58,7 +58,7 @@ func (e *Env) OpenDir(ctx context.Context, name string) (*datadir.Dir, error) {
 	if err != nil {
 		return nil, e.DiskFailure(name, err)
 	}
-	if pid := dir.Writer(); pid != 0 {
+	if pid := dir.WriterPID(); pid != 0 {
 		e.Notice(fmt.Sprintf("a server (process %d) is using %s: the last transactions may not be committed yet", pid, name))
 	}
 	return dir, nil
@@ -70,10 +70,10 @@ func (e *Env) DiskFailure(name string, err error) error {
 		return e.Fail("", failure.InputFileError(bad.Path, bad), "")
 	}
 	var hint string
-	if bad, ok := errors.AsType[*datadir.Incomplete](err); ok && bad.Last != 0 {
+	if bad, ok := errors.AsType[*datadir.IncompleteError](err); ok && bad.Last != 0 {
 		hint = checkDisk.With(fmt.Sprintf("%#x", bad.Last), hints.File(name))
 	}
-	if absent, ok := errors.AsType[*datadir.Absent](err); ok {
+	if absent, ok := errors.AsType[*datadir.NotFoundError](err); ok {
 		hint = absentHint(name, absent)
 	}
 	if _, ok := errors.AsType[*datadir.Damage](err); ok { // the error already includes the file name
@@ -85,7 +85,7 @@ func (e *Env) DiskFailure(name string, err error) error {
 	return e.Fail(name, err, hint)
 }
 
-func absentHint(dir string, e *datadir.Absent) string {
+func absentHint(dir string, e *datadir.NotFoundError) string {
 	if e.Deletion == nil {
 		return searchLogs.With(hints.File(dir), e.Path)
 	}
@@ -94,14 +94,14 @@ func absentHint(dir string, e *datadir.Absent) string {
 
 // divergedError accompanies a tree that a server would load from these files, but that differs from the
 // leader's tree.
-type diverged struct{ error }
+type divergedError struct{ error }
 
-func (d diverged) Unwrap() error { return d.error }
+func (d divergedError) Unwrap() error { return d.error }
 
 // Diverged reports whether err means that a tree was loaded but does not match the digests in its transaction
 // logs.
 func Diverged(err error) bool {
-	_, ok := errors.AsType[diverged](err)
+	_, ok := errors.AsType[divergedError](err)
 	return ok
 }
 
@@ -116,7 +116,7 @@ func Trusted(tree backup.Tree, closeTree func(), err error) (backup.Tree, func()
 
 // missingDiskPrefix returns the error for a ZooKeeper data file or directory that was given without the disk:
 // prefix.
-func (e *Env) forgotDisk(name string, kind datadir.Kind) error {
+func (e *Env) missingDiskPrefix(name string, kind datadir.Kind) error {
 	hint := addPrefix.With(shellquote.Word(name))
 	switch {
 	case name == "-":

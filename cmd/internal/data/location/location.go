@@ -42,7 +42,7 @@ type Side struct {
 
 // hostPortPath matches HOST:PORT/path. The port needs at least three digits, so that a directory name such as
 // saved-10:30/ does not match.
-var serversSide = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
+var hostPortPath = lazyregexp.New(`^([^/]+:\d{3,5})(/.*)$`)
 
 // Parse parses a location argument.
 func (e *Env) Parse(arg string) Side {
@@ -51,7 +51,7 @@ func (e *Env) Parse(arg string) Side {
 		s.Marked, s.Path = true, name
 	} else if strings.HasPrefix(arg, "/") || strings.HasPrefix(arg, ":/") {
 		s.Znode, s.Path = true, strings.TrimPrefix(arg, ":")
-	} else if m := serversSide().FindStringSubmatch(arg); m != nil && !isFolder(m[1]) {
+	} else if m := hostPortPath().FindStringSubmatch(arg); m != nil && !isDirectory(m[1]) {
 		s.Znode, s.Ensemble, s.Path = true, e.OnServers(m[1]), m[2]
 	} else if dir, path, ok := e.DiskSide(arg); ok {
 		s.Disk, s.Path = dir, path
@@ -64,7 +64,7 @@ func (e *Env) Parse(arg string) Side {
 // Local reports whether s is an export file or an export directory.
 func (s Side) Local() bool { return !s.Znode && s.Disk == "" }
 
-func isFolder(name string) bool {
+func isDirectory(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && info.IsDir()
 }
@@ -96,10 +96,10 @@ func (e *Env) OpenLocal(ctx context.Context, name, root string) (backup.Tree, fu
 // path is recorded.
 func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxValue int) (backup.Tree, func(), error) {
 	explain := func(err error) error { return e.treeFailure(name, err) }
-	if isFolder(name) && datadir.IsDir(name) {
-		return nil, nil, e.forgotDisk(name, "data directory")
+	if isDirectory(name) && datadir.IsDir(name) {
+		return nil, nil, e.missingDiskPrefix(name, "data directory")
 	}
-	if isFolder(name) {
+	if isDirectory(name) {
 		f, err := folder.Open(name)
 		if err != nil {
 			return nil, nil, explain(err)
@@ -111,13 +111,13 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		t.Explain = explain
 		return t, f.Close, nil
 	}
-	file, err := e.importedFile(ctx, name)
+	file, err := e.openSeekable(ctx, name)
 	if err != nil {
 		return nil, nil, e.Fail("", err, "")
 	}
 	if kind := datadir.Sniff(file); kind != "" {
 		_ = file.Close() // it was only read
-		return nil, nil, e.forgotDisk(name, kind)
+		return nil, nil, e.missingDiskPrefix(name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
 	if err != nil {
@@ -131,10 +131,10 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 // noticeOnce returns a function that prints a notice about a file in dir, once per file. A plan reads the
 // directory several times.
 func (e *Env) noticeOnce(dir, text string) func(file string) {
-	said := make(map[string]bool)
+	reported := make(map[string]bool)
 	return func(file string) {
-		if !said[file] {
-			said[file] = true
+		if !reported[file] {
+			reported[file] = true
 			e.Notice(strings.TrimSuffix(dir, "/") + "/" + file + " " + text)
 		}
 	}
@@ -156,7 +156,7 @@ func (e *Env) treeFailure(name string, err error) error {
 
 // openSeekable opens an input file. It spools stdin or a named pipe to a temporary file, because an import
 // reads its input several times.
-func (e *Env) importedFile(ctx context.Context, name string) (*os.File, error) {
+func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
 	if name == "-" {
 		return spool(e.In, "stdin")
 	}
@@ -188,7 +188,7 @@ func spool(r io.Reader, name string) (*os.File, error) {
 func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (backup.Tree, func(), error) {
 	tree, closeTree, err := s.Open(ctx, other)
 	if err != nil && !Diverged(err) {
-		return nil, nil, s.adviseValue(other, err)
+		return nil, nil, s.addValueHint(other, err)
 	}
 	if tally := selector.From(ctx); other.Znode && len(ignore.Paths) > 0 {
 		tally.CheckReach(tree.Root(), other.Path)
@@ -228,9 +228,9 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 
 // addValueHint adds a hint to the error for a file that is not an export. The user may have meant to store
 // the file as the value of other.
-func (s Side) adviseValue(other Side, err error) error {
+func (s Side) addValueHint(other Side, err error) error {
 	bad, ok := errors.AsType[*failure.Failure](err)
-	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.Local() && s.Path != "-" && !isFolder(s.Path) && other.Znode {
+	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.Local() && s.Path != "-" && !isDirectory(s.Path) && other.Znode {
 		bad.Hint = storeAsValue.With(other.Path, hints.File(s.Path))
 	}
 	return err

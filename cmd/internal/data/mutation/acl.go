@@ -14,14 +14,14 @@ import (
 
 // ChangeACLs edits the ACLs of the znodes at paths, and of all below them if recursive. See [acl.Change].
 func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit acl.Edit) (changed []acl.Changed, err error) {
-	roots, err := merge(paths, recursive)
+	roots, err := mergePaths(paths, recursive)
 	if err != nil {
 		return nil, err
 	}
 	var selected []string
 	var lists []acl.List
 	var failures ops.Failures
-	c := &change{subject: severalOf(roots), draft: &journal.Draft{}}
+	c := &change{subject: summarizePaths(roots), draft: &journal.Draft{}}
 	c.refresh = func(ctx context.Context, conn *ops.Conn) (err error) {
 		selected, failures = nil, nil
 		c.draft = &journal.Draft{}

@@ -21,15 +21,15 @@ type aclCheck struct {
 	conn    *ops.Conn
 	digests []wire.ACL // the session's digest identities
 
-	asked  bool            // whether WhoAmI has been called
-	others []wire.Identity // result of WhoAmI; nil if unavailable
+	identitiesFetched bool            // whether WhoAmI has been called
+	serverIDs         []wire.Identity // result of WhoAmI; nil if unavailable
 
-	lost      string // the first znode that the session can no longer administer
-	losses    int
-	doubtful  bool   // a new admin entry may or may not match the session
-	mistyped  string // session user whose password differs in a new ACL
-	noHash    string // warning for the first digest entry whose secret is not a hash
-	anonymous string // first znode given an auth entry by an unauthenticated session
+	firstLockout string // the first znode that the session can no longer administer
+	lockouts     int
+	uncertain    bool   // a new admin entry may or may not match the session
+	mistyped     string // session user whose password differs in a new ACL
+	noHash       string // warning for the first digest entry whose secret is not a hash
+	anonymous    string // first znode given an auth entry by an unauthenticated session
 }
 
 func newACLCheck(conn *ops.Conn) *aclCheck { return &aclCheck{conn: conn, digests: conn.Identities()} }
@@ -51,13 +51,13 @@ func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
 	if (old == nil && mistyped == "") || k.administers(ctx, next) || (old != nil && !k.administers(ctx, old)) {
 		return
 	}
-	if k.losses++; k.losses == 1 {
-		k.lost = path
+	if k.lockouts++; k.lockouts == 1 {
+		k.firstLockout = path
 	}
 	k.mistyped = cmp.Or(mistyped, k.mistyped)
 	for _, e := range next {
-		if e.Perms&wire.PermAdmin != 0 && e.Scheme != "digest" && k.others == nil {
-			k.doubtful = true
+		if e.Perms&wire.PermAdmin != 0 && e.Scheme != "digest" && k.serverIDs == nil {
+			k.uncertain = true
 		}
 	}
 }
@@ -82,16 +82,16 @@ var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: auth: stands fo
 
 // serverIdentities returns the session's identities as the server sees them, or nil before ZooKeeper 3.7.
 func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
-	if !k.asked {
-		k.asked = true
-		k.others, _ = k.conn.WhoAmI(ctx) // on failure, the warning says "may lose"
+	if !k.identitiesFetched {
+		k.identitiesFetched = true
+		k.serverIDs, _ = k.conn.WhoAmI(ctx) // on failure, the warning says "may lose"
 	}
-	return k.others
+	return k.serverIDs
 }
 
 func (k *aclCheck) isAnonymous(ctx context.Context) bool {
 	hasLoggedIn := func(id wire.Identity) bool { return id.Scheme != "ip" }
-	return len(k.digests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.others, hasLoggedIn)
+	return len(k.digests) == 0 && k.serverIdentities(ctx) != nil && !slices.ContainsFunc(k.serverIDs, hasLoggedIn)
 }
 
 // administers reports whether an ACL is known to grant the session the admin permission.
@@ -118,15 +118,15 @@ func (k *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Pe
 // lockout describes where the session would lose the admin permission. It returns "" if there is no such
 // znode.
 func (k *aclCheck) lockout() string {
-	if k.losses == 0 {
+	if k.lockouts == 0 {
 		return ""
 	}
-	verb, znodes := "loses", k.lost
-	if k.doubtful {
+	verb, znodes := "loses", k.firstLockout
+	if k.uncertain {
 		verb = "may lose"
 	}
-	if k.losses > 1 {
-		znodes += fmt.Sprintf(" and %d more", k.losses-1)
+	if k.lockouts > 1 {
+		znodes += fmt.Sprintf(" and %d more", k.lockouts-1)
 	}
 	return fmt.Sprintf("this session %s the permission a on %s", verb, znodes)
 }

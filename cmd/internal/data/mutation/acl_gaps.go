@@ -18,25 +18,25 @@ const keepACL hints.Hint = "if a lock has created {path}, it is a container, whi
 // be a container that is deleted together with its ACL, or the recipe's children or sibling znodes may still
 // be unrestricted.
 func (g *Gate) warnOfGaps(ctx context.Context, conn *ops.Conn, roots []string, recursive bool, changed []acl.Changed) {
-	search := containerSearch{conn: conn, left: maxContainerReads}
+	search := containerSearch{conn: conn, readsLeft: maxContainerReads}
 	for _, c := range changed {
-		if search.left == 0 || ops.WorldPerms(c.Entries) == wire.PermAll || !slices.Contains(roots, c.Path) {
+		if search.readsLeft == 0 || ops.WorldPerms(c.Entries) == wire.PermAll || !slices.Contains(roots, c.Path) {
 			continue
 		}
 		if search.mayVanish(ctx, c.Path) {
-			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Keeper)))
+			g.Notice(keepACL.With(c.Path, ops.Join(c.Path, recipelayout.Placeholder)))
 		}
-		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeFolders(ctx, conn, c.Path) {
+		if !recursive && ops.WorldPerms(c.Old) == wire.PermAll && hasRecipeChildren(ctx, conn, c.Path) {
 			g.Notice(fmt.Sprintf("the znodes below %s keep their ACLs, so every client may still use the recipe: add -r", c.Path))
 		}
-		for _, path := range openSiblings(ctx, conn, c.Path) {
+		for _, path := range unrestrictedSiblings(ctx, conn, c.Path) {
 			g.Notice(fmt.Sprintf("%s belongs to the recipe at %s, and is still open to every client: set its ACL too", path, c.Path))
 		}
 	}
 }
 
 // unrestrictedSiblings returns the sibling znodes of the recipe at path that grant everyone all permissions.
-func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []string) {
+func unrestrictedSiblings(ctx context.Context, conn *ops.Conn, path string) (open []string) {
 	if path == "/" {
 		return nil
 	}
@@ -50,14 +50,14 @@ func openSiblings(ctx context.Context, conn *ops.Conn, path string) (open []stri
 	return open
 }
 
-func hasRecipeFolders(ctx context.Context, conn *ops.Conn, path string) bool {
+func hasRecipeChildren(ctx context.Context, conn *ops.Conn, path string) bool {
 	stat, err := conn.Stat(ctx, path)
 	if err != nil || stat.NumChildren > maxListed {
 		return false
 	}
 	names, _, _ := conn.Children(ctx, path) // the new ACL may forbid it
 	return slices.ContainsFunc(recipelayout.Recognize(names), func(kind recipelayout.Kind) bool {
-		return slices.ContainsFunc(recipelayout.Folders(kind), func(folder string) bool { return slices.Contains(names, folder) })
+		return slices.ContainsFunc(recipelayout.ParentZnodes(kind), func(folder string) bool { return slices.Contains(names, folder) })
 	})
 }
 
@@ -70,24 +70,24 @@ const (
 // containerSearch guesses from its contents whether a znode is a container created by a lock. Servers report
 // containers and persistent znodes identically.
 type containerSearch struct {
-	conn  *ops.Conn
-	left  int
-	locks int // number of znodes found in use by a recipe
+	conn      *ops.Conn
+	readsLeft int
+	locks     int // number of znodes found in use by a recipe
 }
 
 // mayVanish reports whether a znode looks like a lock's container: it has had children and contains only
 // locks.
 func (s *containerSearch) mayVanish(ctx context.Context, path string) bool {
-	if s.left == 0 {
+	if s.readsLeft == 0 {
 		return true // out of reads, and every znode so far belonged to a lock
 	}
-	s.left--
+	s.readsLeft--
 	stat, err := s.conn.Stat(ctx, path)
 	if err != nil || stat.Cversion == 0 || stat.NumChildren > maxListed || path == "/" {
 		return false
 	}
 	names, _, err := s.conn.Children(ctx, path)
-	if err != nil || slices.Contains(names, recipelayout.Keeper) {
+	if err != nil || slices.Contains(names, recipelayout.Placeholder) {
 		return false
 	}
 	if kinds := recipelayout.Recognize(names); len(kinds) > 0 {

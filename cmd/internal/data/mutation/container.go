@@ -15,12 +15,12 @@ const keepContainer hints.Hint = "if a lock has created {path}, it is a containe
 // preserveContainerValue runs after a write that returned stat. A znode created by a lock is a container, so
 // the servers would delete it, value included, once it is empty. After the first write to such a znode, this
 // adds a placeholder child if a lock is in use, and otherwise prints a warning.
-func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
+func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
 	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
 		return
 	}
 	names, _, err := conn.Children(ctx, path)
-	search := containerSearch{conn: conn, left: maxContainerReads}
+	search := containerSearch{conn: conn, readsLeft: maxContainerReads}
 	stays := func(name string) bool {
 		_, _, isClient := recipelayout.Split(name)
 		return !isClient && !search.mayVanish(ctx, ops.Join(path, name))
@@ -30,10 +30,10 @@ func (g *Gate) keepValue(ctx context.Context, conn *ops.Conn, path string, stat 
 		return
 	}
 	if slices.ContainsFunc(names, recipelayout.IsEntry) || search.locks > 0 {
-		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Keeper), nil, ops.CreateOptions{})
+		_, err := conn.Recipe(path).Create(ctx, ops.Join(path, recipelayout.Placeholder), nil, ops.CreateOptions{})
 		if err == nil || errors.Is(err, ops.ErrNodeExists) {
 			return
 		}
 	}
-	g.Notice(keepContainer.With(path, ops.Join(path, recipelayout.Keeper)))
+	g.Notice(keepContainer.With(path, ops.Join(path, recipelayout.Placeholder)))
 }

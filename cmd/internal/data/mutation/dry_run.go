@@ -15,7 +15,7 @@ import (
 
 // recordDryRun runs c.write against the dry-run log. Since the safeguards are skipped, it attaches the log to
 // the context itself instead of trusting Do to keep the writes from the servers.
-func (g *Gate) record(c *change) error {
+func (g *Gate) recordDryRun(c *change) error {
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		err := c.write(dryrun.With(ctx, g.DryRun), conn)
 		g.warnOfRecorded(ctx)
@@ -42,14 +42,14 @@ func (g *Gate) warnOfRecorded(ctx context.Context) {
 			}
 		}
 		for conn, paths := range tops {
-			g.warnOfClosedParents(ctx, conn, action, paths)
+			g.warnOfRestrictedParents(ctx, conn, action, paths)
 		}
 	}
 }
 
 // warnOfRestrictedParents warns if a parent's ACL does not let the session create or delete the znodes at
 // paths. This is not an error, because servers can be configured to skip ACL checks.
-func (g *Gate) warnOfClosedParents(ctx context.Context, conn *ops.Conn, action dryrun.Action, paths []string) {
+func (g *Gate) warnOfRestrictedParents(ctx context.Context, conn *ops.Conn, action dryrun.Action, paths []string) {
 	perm, letter := wire.PermCreate, "c"
 	if action == dryrun.Delete {
 		perm, letter = wire.PermDelete, "d"
@@ -61,18 +61,18 @@ func (g *Gate) warnOfClosedParents(ctx context.Context, conn *ops.Conn, action d
 	parents := slices.Sorted(maps.Keys(set))
 	found, _ := conn.ACLs(ctx, parents) // best effort: only a warning depends on it
 	k := newACLCheck(conn)
-	var closed []string
+	var restricted []string
 	for i, f := range found {
 		if f.Err == nil && k.denies(ctx, f.ACL, perm) {
-			closed = append(closed, parents[i])
+			restricted = append(restricted, parents[i])
 		}
 	}
-	if len(closed) == 0 {
+	if len(restricted) == 0 {
 		return
 	}
-	where := closed[0]
-	if len(closed) > 1 {
-		where += fmt.Sprintf(" and %d more", len(closed)-1)
+	where := restricted[0]
+	if len(restricted) > 1 {
+		where += fmt.Sprintf(" and %d more", len(restricted)-1)
 	}
 	g.Notice(fmt.Sprintf("%s: this session lacks the permission %s on %s, so the servers would refuse to %s children there", g.Command, letter, where, action))
 }
@@ -82,7 +82,7 @@ func (k *aclCheck) denies(ctx context.Context, entries []wire.ACL, perm wire.Per
 	mayBeOwn := func(e wire.ACL) bool {
 		user, _, _ := strings.Cut(e.ID, ":")
 		isUser := func(own wire.ACL) bool { return strings.HasPrefix(own.ID, user+":") }
-		return e.Perms&perm != 0 && ((e.Scheme != "digest" && k.others == nil) || (backup.IsHidden(e) && slices.ContainsFunc(k.digests, isUser)))
+		return e.Perms&perm != 0 && ((e.Scheme != "digest" && k.serverIDs == nil) || (backup.IsHidden(e) && slices.ContainsFunc(k.digests, isUser)))
 	}
 	return !k.permits(ctx, entries, perm) && !slices.ContainsFunc(entries, mayBeOwn)
 }

@@ -15,31 +15,31 @@ import (
 // DeleteFound deletes the znodes below patterns that match filter and returns their number. A znode that
 // changed after it was selected is kept, because it may no longer match.
 func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (deleted int, err error) {
-	var victims []ops.Entry
+	var targets []ops.Entry
 	var failures ops.Failures
-	c := &change{subject: severalOf(patterns) + " --delete", draft: &journal.Draft{}}
+	c := &change{subject: summarizePaths(patterns) + " --delete", draft: &journal.Draft{}}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		victims, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
+		targets, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
 		if err != nil {
 			return err
 		}
-		paths := make([]string, len(victims))
-		for i, v := range victims {
+		paths := make([]string, len(targets))
+		for i, v := range targets {
 			paths[i] = v.Path
 		}
 		_, err = c.draft.AddDeletions(ctx, conn, paths)
 		return err
 	})
-	if err != nil || len(victims) == 0 {
+	if err != nil || len(targets) == 0 {
 		return 0, cmp.Or(err, failures.OrNil())
 	}
 	c.risky = true
-	c.effect = fmt.Sprintf("--delete deletes %d znodes from %s", len(victims), g.Ensemble)
+	c.effect = fmt.Sprintf("--delete deletes %d znodes from %s", len(targets), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
-		bar := g.Progress("deleted", len(victims))
+		bar := g.Progress("deleted", len(targets))
 		defer bar.Stop()
-		deleted, err = conn.DeleteUnchanged(ctx, victims, ops.RemoveOptions{Progress: bar})
-		g.forgetKept(c, c.draft, err)
+		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
+		g.forgetUndeleted(c, c.draft, err)
 		return failures.AddAll(err)
 	}
 	err = g.admitAndRun(c)
@@ -50,16 +50,16 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
 	roots, failures, err := find.Matches(ctx, conn, patterns)
 	if err == nil && filter.SelectsAll() && !noPreserveRoot {
-		err = refuseEverything(patterns, roots)
+		err = rejectMatchAll(patterns, roots)
 	}
 	if err == nil {
-		roots, err = merge(recipelayout.WithoutKeepers(roots, patterns...), true)
+		roots, err = mergePaths(recipelayout.WithoutPlaceholders(roots, patterns...), true)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	victims, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
-	return victims, failures, err
+	targets, err := deletable(conn, filter.Find(ctx, conn, roots, ops.ScanOptions{Stat: true, HideKeepers: true}, &failures))
+	return targets, failures, err
 }
 
 // deletable collects the found znodes, except for the root and ZooKeeper's internal znodes.

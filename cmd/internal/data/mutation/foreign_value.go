@@ -26,7 +26,7 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 	}
 	m.g.discard(&m.c)
 	m.c.subject = path
-	for range saveTries {
+	for range maxSaveAttempts {
 		if m.c.draft, err = draftOfValue(ctx, conn, path, next); err != nil {
 			return err
 		}

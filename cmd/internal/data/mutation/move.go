@@ -21,7 +21,7 @@ type MoveSteps struct {
 // Move moves a subtree of this ensemble to the destination of a plan, which may be on another ensemble. One
 // confirmation prompt and one journal entry cover both the source and the destination.
 func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
-	if err := to.g.Do(to.complete); err != nil {
+	if err := to.g.Do(to.completeDraft); err != nil {
 		return err
 	}
 	removal := to.draft
@@ -41,7 +41,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
 		if to.source == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {
-				to.discardIfRefused(ctx, conn, err)
+				to.discardIfRejected(ctx, conn, err)
 				if mayBeApplied(err) && steps.Copying(context.WithoutCancel(ctx)) == nil {
 					_ = steps.Copied() // the move's own error is the one to report
 				}
@@ -58,7 +58,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 			return err
 		}
 		err := g.deleteSource(ctx, source)
-		to.g.forgetKept(&to.change, removal, err)
+		to.g.forgetUndeleted(&to.change, removal, err)
 		return err
 	}
 	return to.g.admitAndRun(&to.change)
@@ -67,7 +67,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 // mayBeApplied reports whether a transaction may have been applied although its retries finally failed with
 // err.
 func mayBeApplied(err error) bool {
-	refused := isRefusal(err) || errors.Is(err, backup.ErrConflict) || errors.Is(err, wire.CodeQuotaExceeded)
+	refused := isRejection(err) || errors.Is(err, backup.ErrConflict) || errors.Is(err, wire.CodeQuotaExceeded)
 	return err != nil && (!refused || errors.Is(err, ops.ErrNoServer))
 }
 
@@ -86,7 +86,7 @@ func (g *Gate) MoveOut(source *backup.Move, name string, store func(context.Cont
 			return err
 		}
 		err := g.deleteSource(ctx, source)
-		g.forgetKept(c, c.draft, err)
+		g.forgetUndeleted(c, c.draft, err)
 		return err
 	}
 	return g.admitAndRun(c)

@@ -117,7 +117,7 @@ func (g *Gate) Unsaved() (*Mark, error) {
 
 // Done removes the mark if err, the command's result, shows that nothing was written.
 func (m *Mark) Done(err error) {
-	if _, partial := errors.AsType[ops.Failures](err); !partial && isRefusal(err) {
+	if _, partial := errors.AsType[ops.Failures](err); !partial && isRejection(err) {
 		m.g.discard(&m.c)
 	}
 }
@@ -157,7 +157,7 @@ func (g *Gate) gates(c *change) []*Gate {
 
 func (g *Gate) admitAndRun(c *change) error {
 	if g.DryRun != nil {
-		return g.record(c)
+		return g.recordDryRun(c)
 	}
 	asked, err := g.admit(c)
 	if err != nil {
@@ -197,7 +197,7 @@ func (g *Gate) admit(c *change) (asked bool, err error) {
 }
 
 // isRejection reports whether err guarantees that the request changed nothing.
-func isRefusal(err error) bool {
+func isRejection(err error) bool {
 	refusals := []error{
 		ops.ErrNoNode, ops.ErrNodeExists, ops.ErrNotEmpty, ops.ErrBadVersion, ops.ErrNoAuth, ops.ErrBadPath, ops.ErrBadArguments,
 		ops.ErrTooLarge, ops.ErrInvalidACL, ops.ErrNoChildrenForEphemerals, ops.ErrNoServer, ops.ErrFenced, ops.ErrNoFence,

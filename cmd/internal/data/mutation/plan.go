@@ -125,7 +125,7 @@ func stateOf(n *backup.Node) *journal.State {
 
 // completeDraft adds missing parents and the old state of pruned znodes to the journal draft, since the
 // comparison does not read them. It does nothing in a dry run.
-func (p *Plan) complete(ctx context.Context, conn *ops.Conn) error {
+func (p *Plan) completeDraft(ctx context.Context, conn *ops.Conn) error {
 	if p.g.DryRun != nil {
 		return nil
 	}
@@ -149,7 +149,7 @@ func (p *Plan) PreserveRoot() error {
 
 // Run executes the plan. If ask is true, it prompts on a terminal even if the ensemble is not protected.
 func (p *Plan) Run(ask bool) error {
-	if err := p.g.Do(p.complete); err != nil {
+	if err := p.g.Do(p.completeDraft); err != nil {
 		return err
 	}
 	n := p.Counts()
@@ -170,8 +170,8 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	if p.g.DryRun == nil {
 		p.reportStop(err)
 	}
-	p.g.forgetKept(&p.change, p.draft, err)
-	p.discardIfRefused(ctx, conn, err)
+	p.g.forgetUndeleted(&p.change, p.draft, err)
+	p.discardIfRejected(ctx, conn, err)
 	return err
 }
 
@@ -182,7 +182,7 @@ func (p *Plan) reportStop(err error) {
 		return
 	}
 	atLeast := "at least "
-	if isRefusal(err) && !errors.Is(err, ops.ErrNoServer) {
+	if isRejection(err) && !errors.Is(err, ops.ErrNoServer) {
 		atLeast = ""
 	}
 	p.g.Notice(fmt.Sprintf("%s %s: stopped after %s%s: created %d, changed %d, deleted %d",
@@ -190,8 +190,8 @@ func (p *Plan) reportStop(err error) {
 }
 
 // discardIfRejected removes the plan's journal entry if the servers rejected its first write.
-func (p *Plan) discardIfRefused(ctx context.Context, conn *ops.Conn, err error) {
-	if isRefusal(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
+func (p *Plan) discardIfRejected(ctx context.Context, conn *ops.Conn, err error) {
+	if isRejection(err) && p.draft.Err() == nil && p.draft.Verify(ctx, conn) == nil {
 		p.g.discard(&p.change)
 	}
 }

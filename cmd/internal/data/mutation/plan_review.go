@@ -17,9 +17,9 @@ type planReview struct {
 	acls  *aclCheck
 	tally *selector.Tally
 
-	misspelt  []selector.Misspelt
-	pruning   bool
-	unguarded error // error for the first deletion that a misspelt pattern was meant to prevent
+	misspelt []selector.Misspelt
+	pruning  bool
+	pruneErr error // error for the first deletion that a misspelt pattern was meant to prevent
 }
 
 func newPlanReview(ctx context.Context, conn *ops.Conn, root string) *planReview {
@@ -44,8 +44,8 @@ func (r *planReview) addDeletion(path string) {
 		r.pruning, r.misspelt = true, r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))
 	}
 	for _, m := range r.misspelt {
-		if r.unguarded == nil && m.Covers(path) {
-			r.unguarded = &failure.UsageError{
+		if r.pruneErr == nil && m.Covers(path) {
+			r.pruneErr = &failure.UsageError{
 				Reason: fmt.Sprintf("refused: --prune would delete %s, which %s %s does not match; nothing has changed", path, m.Flag, m.Given),
 				Hint:   fmt.Sprintf("%s %s spares it; leave the pattern out to delete it", m.Flag, shellquote.Word(m.Meant)),
 			}
@@ -56,8 +56,8 @@ func (r *planReview) addDeletion(path string) {
 // reportReview prints the warnings about a plan, or rejects it. Unmatched selectors are reported only if the
 // plan is complete, because they might match znodes that could not be read.
 func (g *Gate) reportReview(r *planReview, complete bool) error {
-	if r.unguarded != nil {
-		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.unguarded}
+	if r.pruneErr != nil {
+		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.pruneErr}
 	}
 	if complete {
 		r.tally.NameMisses()

@@ -17,15 +17,15 @@ import (
 
 // PreviewRemove returns the znodes that [Gate.Remove] would try to delete, and the failures that reads can
 // predict.
-func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims []ops.Entry, err error) {
+func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets []ops.Entry, err error) {
 	r := &removal{g: g, opts: opts}
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		if err := r.selectRoots(ctx, conn, patterns); err != nil {
 			return err
 		}
-		g.warnOfClosedParents(ctx, conn, dryrun.Delete, r.roots)
+		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, r.roots)
 		if opts.Recursive {
-			victims, err = deletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
+			targets, err = deletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
 			return r.failures.AddAll(err)
 		}
 		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
@@ -34,25 +34,25 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (victims
 		}
 		deletedChildren := make(map[string]int32)
 		for i, path := range r.roots { // children come first
-			if err := whyKept(found[i], opts.Version, deletedChildren[path]); err != nil {
+			if err := predictDeleteError(found[i], opts.Version, deletedChildren[path]); err != nil {
 				r.failures = append(r.failures, &ops.Error{Op: "rm", Path: path, Err: err})
 				continue
 			}
-			if !recipelayout.IsKeeper(path) {
+			if !recipelayout.IsPlaceholder(path) {
 				deletedChildren[ops.Parent(path)]++
 			}
-			victims = append(victims, ops.Entry{Path: path})
+			targets = append(targets, ops.Entry{Path: path})
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	return victims, r.failures.OrNil()
+	return targets, r.failures.OrNil()
 }
 
 // predictDeleteError returns the error with which a server would reject the deletion of a znode, or nil.
-func whyKept(f ops.Found, version, deletedChildren int32) error {
+func predictDeleteError(f ops.Found, version, deletedChildren int32) error {
 	switch {
 	case errors.Is(f.Err, ops.ErrNoAuth): // deletion depends only on the parent's ACL
 		return nil
@@ -67,15 +67,15 @@ func whyKept(f ops.Found, version, deletedChildren int32) error {
 }
 
 // PreviewDeleteFound returns the znodes that [Gate.DeleteFound] would delete.
-func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (victims []ops.Entry, err error) {
+func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (targets []ops.Entry, err error) {
 	var failures ops.Failures
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
-		victims, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
-		paths := make([]string, len(victims))
-		for i, v := range victims {
+		targets, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
+		paths := make([]string, len(targets))
+		for i, v := range targets {
 			paths[i] = v.Path
 		}
-		g.warnOfClosedParents(ctx, conn, dryrun.Delete, paths)
+		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, paths)
 		return err
 	})
 	if err != nil {
@@ -83,7 +83,7 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 	}
 	var deleted []ops.Entry
 	deletedChildren := make(map[string]int32)
-	for _, v := range slices.Backward(victims) { // children first, as in the real deletion
+	for _, v := range slices.Backward(targets) { // children first, as in the real deletion
 		if v.Stat != nil && v.Stat.NumChildren > deletedChildren[v.Path] {
 			g.Notice(v.Path + " would stay, because it has children that are not deleted")
 			continue

@@ -62,18 +62,18 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	}
 	r.failures = failures
 	r.risky = r.opts.Recursive || !slices.Equal(paths, patterns)
-	if paths = recipelayout.WithoutKeepers(paths, patterns...); len(paths) == 0 {
+	if paths = recipelayout.WithoutPlaceholders(paths, patterns...); len(paths) == 0 {
 		r.results = []Removed{} // the patterns have matched, and there is nothing to delete
 	}
-	if r.roots, err = merge(paths, r.opts.Recursive); err != nil {
+	if r.roots, err = mergePaths(paths, r.opts.Recursive); err != nil {
 		return err
 	}
-	r.subject = severalOf(r.roots)
+	r.subject = summarizePaths(r.roots)
 	childrenFirst(r.roots)
 	if r.opts.NoPreserveRoot {
 		return nil
 	}
-	if err := refuseEverything(patterns, paths); err != nil {
+	if err := rejectMatchAll(patterns, paths); err != nil {
 		return err
 	}
 	for _, root := range r.roots {
@@ -110,7 +110,7 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 
 func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
 	r.nodesByRoot = make(map[string][]ops.Entry)
-	r.draft = r.g.scriptDraft()
+	r.draft = r.g.interactiveDraft()
 	if r.risky || len(r.roots) > 1 {
 		r.draft = &journal.Draft{}
 	}
@@ -176,15 +176,15 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 // If another client writes in between, it saves again and retries. Without a usable draft it falls back to a
 // plain removal.
 func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
-	for try := 1; r.draft != nil && r.draft.Err() == nil; try++ {
+	for attempt := 1; r.draft != nil && r.draft.Err() == nil; attempt++ {
 		again, err := r.deleteSaved(ctx, conn, root)
-		if try > 1 && errors.Is(err, ops.ErrNoNode) {
+		if attempt > 1 && errors.Is(err, ops.ErrNoNode) {
 			return nil
 		}
 		if !again {
 			return err
 		}
-		if try == saveTries {
+		if attempt == maxSaveAttempts {
 			r.draft.Fail(errBusy)
 		}
 		delete(r.nodesByRoot, root)
@@ -199,15 +199,15 @@ func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) e
 }
 
 func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) (again bool, err error) {
-	victims, exists := r.nodesByRoot[root]
+	targets, exists := r.nodesByRoot[root]
 	switch {
 	case !exists:
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrNoNode}
-	case !r.opts.Recursive && r.opts.Version != ops.Any && r.opts.Version != victims[0].Stat.Version:
+	case !r.opts.Recursive && r.opts.Version != ops.Any && r.opts.Version != targets[0].Stat.Version:
 		r.draft.CancelDeletion(root)
 		return false, &ops.Error{Op: "rm", Path: root, Err: ops.ErrBadVersion}
 	}
-	n, err := conn.DeleteUnchanged(ctx, victims, r.opts)
+	n, err := conn.DeleteUnchanged(ctx, targets, r.opts)
 	r.deleted += n
 	kept, partial := errors.AsType[ops.Failures](err)
 	if !partial {

@@ -12,7 +12,7 @@ import (
 
 // maxSaveAttempts limits how often a change is reread and saved because other clients modify its znodes.
 // After that the change is written without undo data, so that a busy client cannot block an operator.
-const saveTries = 8
+const maxSaveAttempts = 8
 
 var errBusy = errors.New("other clients change the znodes faster than they can be saved")
 
@@ -113,7 +113,7 @@ func (g *Gate) discardIfFailed(c *change, err error) error {
 
 // forgetUndeleted removes the znodes that could not be deleted from the journal entry. Otherwise undo would
 // see them as conflicts and refuse to restore the rest.
-func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
+func (g *Gate) forgetUndeleted(c *change, d *journal.Draft, err error) {
 	kept, partial := errors.AsType[ops.Failures](err)
 	if !partial {
 		return
@@ -127,7 +127,7 @@ func (g *Gate) forgetKept(c *change, d *journal.Draft, err error) {
 // interactiveDraft returns an empty draft for a single-znode change, or nil if a script is making the change.
 // Scripts make such changes in loops, where saving would cost an fsync each and evict all other journal
 // entries.
-func (g *Gate) scriptDraft() *journal.Draft {
+func (g *Gate) interactiveDraft() *journal.Draft {
 	if !g.onTerminal() && !g.Typed {
 		return nil
 	}

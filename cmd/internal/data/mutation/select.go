@@ -27,7 +27,7 @@ func distinct(paths []string) []string {
 
 // mergePaths validates paths and removes duplicates. If recursive is true, it also removes descendants of
 // other paths.
-func merge(paths []string, recursive bool) ([]string, error) {
+func mergePaths(paths []string, recursive bool) ([]string, error) {
 	selected := make(map[string]bool)
 	for _, path := range paths {
 		if err := ops.CheckPath(path); err != nil {
@@ -62,7 +62,7 @@ func childrenFirst(paths []string) {
 }
 
 // rejectMatchAll rejects "/" and globs such as "/*". matches holds the paths that the patterns matched.
-func refuseEverything(patterns, matches []string) error {
+func rejectMatchAll(patterns, matches []string) error {
 	for _, text := range patterns {
 		p, err := pattern.ParsePath(text)
 		if text == "/" || (err == nil && p.MatchesAll() && !slices.Contains(matches, text)) {
@@ -73,7 +73,7 @@ func refuseEverything(patterns, matches []string) error {
 }
 
 // summarizePaths formats paths as "/a" or "/a and 2 more".
-func severalOf(paths []string) string {
+func summarizePaths(paths []string) string {
 	if len(paths) <= 1 {
 		return strings.Join(paths, "")
 	}

@@ -29,7 +29,7 @@ type sender func(context.Context, *ops.Conn, []wire.MultiOp) error
 func (g *Gate) Multi(writes []wire.MultiOp) (results []wire.MultiResult, err error) {
 	t := &transaction{writes: writes}
 	t.draft = &journal.Draft{}
-	t.subject = severalOf(pathsOf(writes))
+	t.subject = summarizePaths(pathsOf(writes))
 	t.effect = fmt.Sprintf("applies %d operations to %s in %s", len(writes), t.subject, g.Ensemble)
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
 		results, err = conn.MultiWithKeepers(ctx, writes)
@@ -84,14 +84,14 @@ func (g *Gate) commit(t *transaction, send sender) error {
 // saveAndSend saves the old state and sends the writes as a compare-and-set on the saved versions. It starts
 // over if another client writes in between.
 func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, send sender) error {
-	for try := 1; t.draft != nil; try++ {
+	for attempt := 1; t.draft != nil; attempt++ {
 		pinned, err := t.read(ctx, conn)
 		switch {
 		case errors.Is(err, ops.ErrNoAuth): // the session may still have the permission to write
 			t.draft.Fail(err)
 		case err != nil:
 			return err
-		case try > saveTries:
+		case attempt > maxSaveAttempts:
 			t.draft.Fail(errBusy)
 		}
 		if t.draft.Err() != nil {

@@ -29,7 +29,7 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		dryRun := opts.DryRun
 		opts.DryRun = true
 		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
-			if checkUndo(ctx, conn, changed, nil).losses == 0 {
+			if checkUndo(ctx, conn, changed, nil).lockouts == 0 {
 				return nil
 			}
 			if err := undo(ctx, conn); err != nil || len(steps) == 0 { // a dry run, to find the changes that still need undoing

@@ -15,7 +15,7 @@ import (
 // znode and its parents.
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
 	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
-	t.change = change{subject: path, valueOf: path, draft: g.scriptDraft()}
+	t.change = change{subject: path, valueOf: path, draft: g.interactiveDraft()}
 	if g.needsConfirmation(false) {
 		err := g.Do(func(ctx context.Context, conn *ops.Conn) error {
 			old, _, err := conn.Get(ctx, path)
@@ -27,7 +27,7 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 		}
 	}
 	err = g.commit(t, func(ctx context.Context, conn *ops.Conn, writes []wire.MultiOp) (err error) {
-		defer func() { g.keepValue(ctx, conn, path, stat) }()
+		defer func() { g.preserveContainerValue(ctx, conn, path, stat) }()
 		stat, err = conn.Set(ctx, path, data, writes[0].Version)
 		if !create || !errors.Is(err, ops.ErrNoNode) {
 			return err
@@ -58,7 +58,7 @@ func excerpt(data []byte) string {
 
 // Update replaces the data of a znode with the result of edit. See [ops.Conn.Update].
 func (g *Gate) Update(path string, edit func([]byte) ([]byte, error)) (ops.Stat, error) {
-	return g.update(path, g.scriptDraft(), func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
+	return g.update(path, g.interactiveDraft(), func(data []byte, _ ops.Stat) ([]byte, error) { return edit(data) })
 }
 
 // Replace replaces the data of a znode that still has the czxid and version in seen.
@@ -88,7 +88,7 @@ func (g *Gate) update(path string, draft *journal.Draft, edit func([]byte, ops.S
 			return data, err
 		})
 		if err == nil {
-			g.keepValue(ctx, conn, path, stat)
+			g.preserveContainerValue(ctx, conn, path, stat)
 		}
 		return g.discardIfFailed(c, err)
 	}

@@ -33,7 +33,7 @@ in their numbers, or if it is one of more than 32 different names.`
 
 // Aggregator holds one set of caller-defined counters, of type C, for each of up to about 10,000 patterns. It
 // is not safe for concurrent use.
-type Folder[C any] struct {
+type Aggregator[C any] struct {
 	merge  func(into, from *C)
 	prefix string // common prefix that is never folded; "" for the root
 	top    *node[C]
@@ -41,16 +41,16 @@ type Folder[C any] struct {
 }
 
 // New returns an empty Aggregator. When two patterns are combined, it calls merge and then discards from.
-func New[C any](merge func(into, from *C)) *Folder[C] { return NewBelow("/", merge) }
+func New[C any](merge func(into, from *C)) *Aggregator[C] { return NewBelow("/", merge) }
 
 // NewBelow is like [New] for paths at or below root. The elements of root are never folded.
-func NewBelow[C any](root string, merge func(into, from *C)) *Folder[C] {
-	return &Folder[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), top: &node[C]{}, nodes: 1}
+func NewBelow[C any](root string, merge func(into, from *C)) *Aggregator[C] {
+	return &Aggregator[C]{merge: merge, prefix: strings.TrimSuffix(root, "/"), top: &node[C]{}, nodes: 1}
 }
 
 // At returns the counters for the pattern that path belongs to. New counters start at zero. The pointer is
 // valid until the next call. At does not retain path.
-func (f *Folder[C]) At(path string) *C {
+func (f *Aggregator[C]) At(path string) *C {
 	if f.nodes > maxNodes {
 		f.shrink()
 	}
@@ -73,17 +73,17 @@ func (f *Folder[C]) At(path string) *C {
 
 // All yields each pattern that has counters: parents first, then names in order, then *.
 // A * stands for the names that are not listed beside it. Special characters of names are escaped.
-func (f *Folder[C]) All() iter.Seq2[string, *C] {
+func (f *Aggregator[C]) All() iter.Seq2[string, *C] {
 	return func(yield func(string, *C) bool) { f.top.visit(pattern.Escape(f.prefix), 0, yield) }
 }
 
 // node is a trie node, which represents one element of a pattern.
 type node[C any] struct {
-	counters *C // nil if no path has ended here
-	literal  map[string]*node[C]
-	star     *node[C]
-	stems    map[string]int // how many names have each stem; above maxNumbered they are in star
-	wide     bool           // every name is in star
+	counters  *C // nil if no path has ended here
+	literal   map[string]*node[C]
+	star      *node[C]
+	stems     map[string]int // how many names have each stem; above maxNumbered they are in star
+	allFolded bool           // every name is in star
 }
 
 func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
@@ -104,11 +104,11 @@ func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) boo
 }
 
 // childOf returns the node that name belongs to, and folds its siblings if name is one too many.
-func (f *Folder[C]) childOf(n *node[C], name string) *node[C] {
+func (f *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	if child := n.literal[name]; child != nil {
 		return child
 	}
-	if n.wide || isGenerated(name) {
+	if n.allFolded || isGenerated(name) {
 		return f.starOf(n)
 	}
 	var buffer [longestLiteral]byte
@@ -136,7 +136,7 @@ func (f *Folder[C]) childOf(n *node[C], name string) *node[C] {
 	return child
 }
 
-func (f *Folder[C]) starOf(n *node[C]) *node[C] {
+func (f *Aggregator[C]) starOf(n *node[C]) *node[C] {
 	if n.star == nil {
 		n.star = &node[C]{}
 		f.nodes++
@@ -145,8 +145,8 @@ func (f *Folder[C]) starOf(n *node[C]) *node[C] {
 }
 
 // foldStem merges the children of n that have this stem into n.star. Future names with the stem go there too.
-func (f *Folder[C]) foldStem(n *node[C], stem string) {
-	if n.wide {
+func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
+	if n.allFolded {
 		return
 	}
 	if n.stems[stem] == 0 && len(n.stems) == maxStems {
@@ -166,16 +166,16 @@ func (f *Folder[C]) foldStem(n *node[C], stem string) {
 }
 
 // foldAll merges all children of n into n.star. Future names go there too.
-func (f *Folder[C]) foldAll(n *node[C]) {
+func (f *Aggregator[C]) foldAll(n *node[C]) {
 	children := n.literal
-	n.literal, n.stems, n.wide = nil, nil, true
+	n.literal, n.stems, n.allFolded = nil, nil, true
 	for _, child := range children {
 		f.absorb(f.starOf(n), child)
 	}
 }
 
 // absorb merges the detached subtree from into the subtree into.
-func (f *Folder[C]) absorb(into, from *node[C]) {
+func (f *Aggregator[C]) absorb(into, from *node[C]) {
 	f.nodes--
 	switch {
 	case into.counters == nil:
@@ -183,7 +183,7 @@ func (f *Folder[C]) absorb(into, from *node[C]) {
 	case from.counters != nil:
 		f.merge(into.counters, from.counters)
 	}
-	if from.wide {
+	if from.allFolded {
 		f.foldAll(into)
 	}
 	for stem, count := range from.stems {
@@ -200,7 +200,7 @@ func (f *Folder[C]) absorb(into, from *node[C]) {
 }
 
 // shrink folds the largest branches until at most maxNodes/2 nodes remain, so that it rarely has to run.
-func (f *Folder[C]) shrink() {
+func (f *Aggregator[C]) shrink() {
 	for f.nodes > maxNodes/2 {
 		_, crowded := f.top.lowestFork(f.nodes / 2)
 		f.foldAll(crowded)

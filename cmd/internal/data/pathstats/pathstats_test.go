@@ -14,7 +14,7 @@ import (
 
 func add(into, from *int) { *into += *from }
 
-func counts(f *Folder[int], paths ...string) map[string]int {
+func counts(f *Aggregator[int], paths ...string) map[string]int {
 	for _, path := range paths {
 		*f.At(path)++
 	}

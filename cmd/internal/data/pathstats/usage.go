@@ -20,19 +20,19 @@ type Usage struct {
 // than depth counts towards its ancestor at that depth. The result is sorted by descending znode count.
 func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage, error) {
 	add := func(into, from *Usage) { into.Size, into.Znodes = into.Size+from.Size, into.Znodes+from.Znodes }
-	folder := NewBelow(root, add)
+	aggregator := NewBelow(root, add)
 	var usage *Usage
 	for v, err := range visits {
 		if err != nil {
 			return nil, err
 		}
 		if v.Depth <= depth {
-			usage = folder.At(v.Path)
+			usage = aggregator.At(v.Path)
 		}
 		add(usage, &Usage{Size: int64(v.Stat.DataLength), Znodes: 1})
 	}
 	var all []Usage
-	for pattern, u := range folder.All() {
+	for pattern, u := range aggregator.All() {
 		all = append(all, Usage{pattern, u.Size, u.Znodes})
 	}
 	slices.SortStableFunc(all, func(x, y Usage) int { return cmp.Or(cmp.Compare(y.Znodes, x.Znodes), cmp.Compare(y.Size, x.Size)) })

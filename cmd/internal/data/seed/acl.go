@@ -14,20 +14,20 @@ const noHash = "unknown"
 
 // aclPolicy preserves the source's ACLs to the extent that the local servers can store them.
 type aclPolicy struct {
-	x509     bool     // the servers support the x509 scheme
-	closed   int      // number of znodes with a restricted ACL
-	replaced wire.ACL // the first entry that the servers cannot store
+	x509       bool     // the servers support the x509 scheme
+	restricted int      // number of znodes with a restricted ACL
+	replaced   wire.ACL // the first entry that the servers cannot store
 }
 
 // count updates the statistics with the ACL of one znode.
 func (p *aclPolicy) count(acl []wire.ACL) {
 	for _, e := range acl {
-		if p.replaced.Scheme == "" && p.standIn(e) != e {
+		if p.replaced.Scheme == "" && p.substitute(e) != e {
 			p.replaced = e
 		}
 	}
 	if acl != nil && ops.WorldPerms(acl) != wire.PermAll {
-		p.closed++
+		p.restricted++
 	}
 }
 
@@ -35,14 +35,14 @@ func (p *aclPolicy) count(acl []wire.ACL) {
 func (p *aclPolicy) storable(acl []wire.ACL) []wire.ACL {
 	acl = slices.Clone(acl)
 	for i, e := range acl {
-		acl[i] = p.standIn(e)
+		acl[i] = p.substitute(e)
 	}
 	return acl
 }
 
 // substitute returns e if the servers can store it, and otherwise an entry with the same permissions that
 // matches no client.
-func (p *aclPolicy) standIn(e wire.ACL) wire.ACL {
+func (p *aclPolicy) substitute(e wire.ACL) wire.ACL {
 	user := strings.ReplaceAll(e.Scheme+"/"+e.ID, ":", "/")
 	switch {
 	case backup.IsHidden(e):
@@ -56,14 +56,14 @@ func (p *aclPolicy) standIn(e wire.ACL) wire.ACL {
 // notices returns messages that explain how the copied ACLs differ from the source.
 func (p *aclPolicy) notices(super bool) (lines []string) {
 	switch {
-	case p.closed > 0 && super:
+	case p.restricted > 0 && super:
 		lines = append(lines, "the ACLs of the seed are enforced; the identity of --super passes all of them")
-	case p.closed > 0:
+	case p.restricted > 0:
 		lines = append(lines, "the ACLs of the seed are copied but not enforced: every client may read and write every znode; --super enforces them")
 	}
 	if p.replaced.Scheme != "" {
 		lines = append(lines, "ACL entries with a hidden hash or a scheme that these servers lack are replaced, such as "+
-			ops.FormatACL(p.replaced)+" by "+ops.FormatACL(p.standIn(p.replaced)))
+			ops.FormatACL(p.replaced)+" by "+ops.FormatACL(p.substitute(p.replaced)))
 	}
 	return lines
 }

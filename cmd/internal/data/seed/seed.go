@@ -39,7 +39,7 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 	s.tree, s.closeTree, err = env.Read(ctx, wholeEnsemble(env, name))
 	if unread, partial := errors.AsType[ops.Failures](err); partial && len(unread) > 0 {
 		s.Close()
-		return nil, s.incomplete(unread)
+		return nil, s.incompleteError(unread)
 	}
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func Open(ctx context.Context, env *location.Env, name string, spec *localcluste
 		return nil, err
 	}
 	spec.Seed = s.fill
-	spec.SkipACL = s.acls.closed > 0 && spec.Super == ""
+	spec.SkipACL = s.acls.restricted > 0 && spec.Super == ""
 	return s, nil
 }
 
@@ -77,7 +77,7 @@ func (s *Seed) Close() {
 
 // incompleteError returns the error for a live source with unreadable znodes. A partial copy could be
 // mistaken for the whole tree.
-func (s *Seed) incomplete(unread ops.Failures) error {
+func (s *Seed) incompleteError(unread ops.Failures) error {
 	where := unread[0].Path
 	if len(unread) > 1 {
 		where += fmt.Sprintf(" and %d more", len(unread)-1)

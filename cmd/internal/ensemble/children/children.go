@@ -10,9 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// restFactor is the pause after a read as a multiple of the read's duration. A znode with many
+// cooldownFactor is the pause after a read as a multiple of the read's duration. A znode with many
 // children that change constantly thus takes a tenth of a server's time at most.
-const restFactor = 9
+const cooldownFactor = 9
 
 // List holds the children of a znode at one moment.
 type List struct {
@@ -31,7 +31,7 @@ func Watch(ctx context.Context, conn *ops.Conn, path string) (List, error) {
 	}
 	names = Visible(names)
 	slices.Sort(names)
-	rest := restFactor * time.Since(began)
+	rest := cooldownFactor * time.Since(began)
 	return List{Names: names, events: events, nextRead: time.Now().Add(rest)}, nil
 }
 
@@ -39,4 +39,4 @@ func Watch(ctx context.Context, conn *ops.Conn, path string) (List, error) {
 func (l List) Stale() <-chan ops.Event { return l.events }
 
 // Cooldown returns how long to wait before the next automatic refresh.
-func (l List) Rest() time.Duration { return max(0, time.Until(l.nextRead)) }
+func (l List) Cooldown() time.Duration { return max(0, time.Until(l.nextRead)) }

@@ -10,7 +10,7 @@ import (
 
 // Visible removes the placeholder znode from a list of child names.
 func Visible(names []string) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return name == recipelayout.Keeper })
+	return slices.DeleteFunc(names, func(name string) bool { return name == recipelayout.Placeholder })
 }
 
 // MaxWalked is the maximum number of znodes that a command reads to exclude placeholders from a count.
@@ -29,7 +29,7 @@ func (c *Counter) Count(ctx context.Context, conn *ops.Conn, path string) (int, 
 		return n, err
 	}
 	ctx = ops.WithPace(ctx, ops.Pace{}) // no rate limit, since Walkable bounds the load
-	found, err := conn.ReadAll(ctx, []string{path, ops.Join(path, recipelayout.Keeper)}, ops.Want{Stat: true})
+	found, err := conn.ReadAll(ctx, []string{path, ops.Join(path, recipelayout.Placeholder)}, ops.Want{Stat: true})
 	if err != nil {
 		return 0, err
 	}
@@ -44,7 +44,7 @@ func (c *Counter) Count(ctx context.Context, conn *ops.Conn, path string) (int, 
 		if err != nil {
 			return 0, err
 		}
-		if v.Depth > 0 && recipelayout.IsKeeper(v.Path) {
+		if v.Depth > 0 && recipelayout.IsPlaceholder(v.Path) {
 			n--
 		}
 	}

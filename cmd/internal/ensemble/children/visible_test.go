@@ -22,7 +22,7 @@ func TestCountWalksOnlySmallSubtrees(t *testing.T) {
 		"/small": {10, 11},
 	} {
 		txn := []ops.Op{}
-		for _, path := range []string{"", "/" + recipelayout.Keeper, "/a", "/a/" + recipelayout.Keeper} {
+		for _, path := range []string{"", "/" + recipelayout.Placeholder, "/a", "/a/" + recipelayout.Placeholder} {
 			txn = append(txn, ops.CreateOp(root+path, nil, ops.CreateOptions{}))
 		}
 		for i := range c.names {

@@ -19,7 +19,7 @@ import (
 )
 
 // secretsDir is the directory for copied passwords, next to config.yaml.
-const secretsFolder = "imported-secrets"
+const secretsDir = "imported-secrets"
 
 // Secrets tracks a context's copied password files while the context is changed, so that [Secrets.Prune] can
 // delete the unused ones.
@@ -35,7 +35,7 @@ func SecretsOf(dirs config.Dirs, name string) *Secrets {
 	s := &Secrets{dirs: dirs, context: name}
 	c, _ := dirs.Context(name) // a new context has no secrets, and a broken config.yaml is reported by the edit
 	for _, file := range secretFiles(c) {
-		if filepath.Dir(file) == s.folder() {
+		if filepath.Dir(file) == s.dir() {
 			s.files = append(s.files, file)
 		}
 	}
@@ -43,7 +43,7 @@ func SecretsOf(dirs config.Dirs, name string) *Secrets {
 	return s
 }
 
-func (s *Secrets) folder() string { return filepath.Join(s.dirs.Config, secretsFolder) }
+func (s *Secrets) dir() string { return filepath.Join(s.dirs.Config, secretsDir) }
 
 // secretFiles returns the files in which a context expects secrets.
 func secretFiles(c config.Context) []string {
@@ -70,8 +70,8 @@ func (s *Secrets) write(kind, what, secret string) (string, error) {
 	if s.dirs.Config == "" {
 		return "", errtext.New(failure.ErrNotWritten, "no home directory is known: set HOME")
 	}
-	file := filepath.Join(s.folder(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
-	err := os.MkdirAll(s.folder(), 0o700)
+	file := filepath.Join(s.dir(), fmt.Sprintf("%.60s.%s.%.8s", url.QueryEscape(s.context), kind, rand.Text()))
+	err := os.MkdirAll(s.dir(), 0o700)
 	if err == nil {
 		s.files = append(s.files, file)
 		err = atomicfile.WriteNoFollow(file, []byte(secret))

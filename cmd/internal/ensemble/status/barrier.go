@@ -9,12 +9,12 @@ import (
 )
 
 // barrier reads a counting barrier ('barrier enter', called a meeting in recipelayout) or a double barrier.
-func (r *reader) barrier(path string) *Job {
+func (r *reader) barrier(path string) *Recipe {
 	top, ok := r.one(path, ops.Want{Data: true, Children: true})
-	job := &Job{Kind: recipelayout.Barrier, State: Waiting}
-	names := matching(top.Children, recipelayout.IsRandom)
+	recipe := &Recipe{Kind: recipelayout.Barrier, State: Waiting}
+	names := matching(top.Children, recipelayout.IsUUID)
 	if needed, last, meets := recipelayout.ParseMeeting(top.Data); meets {
-		job.Needed = Seen(needed)
+		recipe.Needed = Known(needed)
 		names = matching(top.Children, func(name string) bool {
 			number, ok := recipelayout.MeetingNumber(name)
 			return ok && number > last // members up to last have passed the barrier
@@ -25,32 +25,32 @@ func (r *reader) barrier(path string) *Job {
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
 	}
-	job.Members = seenIf(clients(members, barrierMember), ok)
+	recipe.Members = knownIf(clients(members, barrierMember), ok)
 	if slices.Contains(top.Children, recipelayout.BarrierReady) {
 		ready, read := r.all([]string{ops.Join(path, recipelayout.BarrierReady)}, wantStat)
-		job.State = Running
-		job.Since = timeIf(oldest(ready), read)
-		return job
+		recipe.State = Running
+		recipe.Since = timeIf(oldest(ready), read)
+		return recipe
 	}
-	job.Waiters = seenIf(len(members), ok)
-	job.Oldest = timeIf(oldest(members), ok)
-	return job
+	recipe.Waiters = knownIf(len(members), ok)
+	recipe.Oldest = timeIf(oldest(members), ok)
+	return recipe
 }
 
 func barrierMember(z znode) string { return strings.TrimSuffix(string(z.Data), recipelayout.HaltMark) }
 
 // latch reads a countdown latch that has been counted down at least once.
-func (r *reader) latch(path string) *Job {
+func (r *reader) latch(path string) *Recipe {
 	top, _ := r.one(path, ops.Want{Data: true, Children: true})
-	needed, ok := recipelayout.Count(top.Data)
+	needed, ok := recipelayout.ParseCount(top.Data)
 	if !ok {
 		return nil
 	}
 	hits := len(matching(top.Children, func(name string) bool { return strings.HasPrefix(name, recipelayout.LatchHit) }))
-	job := &Job{State: Open, Needed: Seen(needed), Hits: Seen(hits)}
+	recipe := &Recipe{State: Open, Needed: Known(needed), Hits: Known(hits)}
 	if hits < needed && !slices.Contains(top.Children, recipelayout.LatchOpen) {
-		job.State = Waiting
-		job.Since = Seen(created(top.Stat))
+		recipe.State = Waiting
+		recipe.Since = Known(created(top.Stat))
 	}
-	return job
+	return recipe
 }

@@ -9,27 +9,27 @@ import (
 )
 
 // Changes computes the differences between successive reports.
-type Changes struct{ last map[candidate]Job }
+type Changes struct{ last map[candidate]Recipe }
 
 // Next returns the recipes that differ from the previous report, sorted by path. A recipe that has
 // disappeared gets the state Gone, or Unknown if an unreadable znode could be hiding it.
-func (c *Changes) Next(r *Report) []Job {
+func (c *Changes) Next(r *Report) []Recipe {
 	unread := make(map[string]bool)
 	for _, e := range r.Unread {
 		unread[e.Path] = true
 	}
-	next := make(map[candidate]Job)
+	next := make(map[candidate]Recipe)
 	for _, j := range r.Jobs {
-		next[j.place()] = j
+		next[j.key()] = j
 	}
-	var changed []Job
+	var changed []Recipe
 	for p := range c.last {
 		switch _, found := next[p]; {
 		case found:
 		case isHidden(p.path, unread):
-			next[p] = Job{Path: p.path, Kind: p.kind, State: Unknown}
+			next[p] = Recipe{Path: p.path, Kind: p.kind, State: Unknown}
 		default:
-			changed = append(changed, Job{Path: p.path, Kind: p.kind, State: Gone})
+			changed = append(changed, Recipe{Path: p.path, Kind: p.kind, State: Gone})
 		}
 	}
 	for p, j := range next {
@@ -38,7 +38,7 @@ func (c *Changes) Next(r *Report) []Job {
 		}
 	}
 	c.last = next
-	slices.SortFunc(changed, byPlace)
+	slices.SortFunc(changed, byPathAndKind)
 	return changed
 }
 

@@ -19,9 +19,9 @@ type candidate struct {
 
 // finder collects recipe candidates by listing znode names, as 'ls -R' does.
 type finder struct {
-	conn   *ops.Conn
-	places map[candidate]bool
-	unread ops.Failures
+	conn       *ops.Conn
+	candidates map[candidate]bool
+	unread     ops.Failures
 }
 
 // walk finds the candidates in the subtree at root.
@@ -34,22 +34,22 @@ func (f *finder) walk(ctx context.Context, root string) error {
 		if v.Err != nil {
 			f.unread = append(f.unread, &ops.Error{Op: "status", Path: v.Path, Err: v.Err})
 		}
-		named := f.recognize(v.Path, v.Children)
-		if err := groups.visit(ctx, &v, named); err != nil {
+		recognized := f.recognize(v.Path, v.Children)
+		if err := groups.visit(ctx, &v, recognized); err != nil {
 			return err
 		}
 	}
 	paths, err := groups.finish(ctx)
 	for _, path := range paths {
-		f.places[candidate{path, recipelayout.Group}] = true
+		f.candidates[candidate{path, recipelayout.Group}] = true
 	}
 	return err
 }
 
 // recognize records the candidates that a znode suggests. It reports whether the children belong to a recipe,
 // and so cannot be group members.
-func (f *finder) recognize(path string, children []string) (named bool) {
-	add := func(path string, kind recipelayout.Kind) { f.places[candidate{strings.Clone(path), kind}] = true }
+func (f *finder) recognize(path string, children []string) (recognized bool) {
+	add := func(path string, kind recipelayout.Kind) { f.candidates[candidate{strings.Clone(path), kind}] = true }
 	if stem, kind := owningRecipe(path, children); kind != "" {
 		add(stem, kind)
 		if kind != recipelayout.Once {
@@ -58,19 +58,19 @@ func (f *finder) recognize(path string, children []string) (named bool) {
 	}
 	for _, kind := range recipelayout.Recognize(children) {
 		add(recipelayout.Owner(kind, path), kind)
-		named = named || kind != recipelayout.Latch // group members can be named like latch hits
+		recognized = recognized || kind != recipelayout.Latch // group members can be named like latch hits
 	}
-	return named
+	return recognized
 }
 
 // owningRecipe returns the path and kind of the recipe that keeps its bookkeeping in the sibling znode at
 // path. kind is "" if there is no such recipe.
 func owningRecipe(path string, children []string) (stem string, kind recipelayout.Kind) {
-	stem, kind = recipelayout.Beside(path)
+	stem, kind = recipelayout.ParseSibling(path)
 	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
 		return "", ""
 	}
-	foreign := func(name string) bool { return !slices.Contains(recipelayout.Folders(recipelayout.Queue), name) }
+	foreign := func(name string) bool { return !slices.Contains(recipelayout.ParentZnodes(recipelayout.Queue), name) }
 	if kind == recipelayout.Queue && (len(children) == 0 || slices.ContainsFunc(children, foreign)) {
 		return "", ""
 	}
@@ -87,16 +87,16 @@ func (f *finder) choose(path string, children []string) []string {
 	if len(kinds) == 0 {
 		return children
 	}
-	var folders []string
+	var dirs []string
 	for _, kind := range kinds {
 		if kind != recipelayout.Semaphore { // applications also have znodes named "locks"
-			folders = append(folders, recipelayout.Folders(kind)...)
+			dirs = append(dirs, recipelayout.ParentZnodes(kind)...)
 		}
 	}
 	keys := slices.Contains(kinds, recipelayout.Shards)
 	var chosen []string
 	for _, name := range children {
-		if !recipelayout.IsEntry(name) && !slices.Contains(folders, name) && !(keys && recipelayout.IsShardKey(name)) {
+		if !recipelayout.IsEntry(name) && !slices.Contains(dirs, name) && !(keys && recipelayout.IsShardKey(name)) {
 			chosen = append(chosen, name)
 		}
 	}
@@ -104,7 +104,7 @@ func (f *finder) choose(path string, children []string) []string {
 }
 
 // checkSiblings finds the bookkeeping that a recipe at root keeps in root's siblings.
-func (f *finder) lookBeside(ctx context.Context, root string) error {
+func (f *finder) checkSiblings(ctx context.Context, root string) error {
 	paths, err := f.siblings(ctx, root)
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func (f *finder) lookBeside(ctx context.Context, root string) error {
 			f.unread = append(f.unread, &ops.Error{Op: "status", Path: paths[i], Err: sibling.Err})
 		}
 		if stem, kind := owningRecipe(paths[i], sibling.Children); kind != "" {
-			f.places[candidate{stem, kind}] = true
+			f.candidates[candidate{stem, kind}] = true
 		}
 	}
 	return err
@@ -139,7 +139,7 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	}
 	var paths []string
 	for _, name := range names {
-		stem, kind := recipelayout.Beside(name)
+		stem, kind := recipelayout.ParseSibling(name)
 		if (kind != "" && stem == ops.Base(root)) || (kind == recipelayout.Once && recipelayout.FirstLock(stem) == ops.Base(root)) {
 			paths = append(paths, ops.Join(parent, name))
 		}

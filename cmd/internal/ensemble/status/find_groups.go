@@ -12,16 +12,16 @@ import (
 // a Stat costs the server ten times as much as a name. It therefore probes just one child, and only if all
 // the children are leaves.
 type groupFinder struct {
-	conn   *ops.Conn
-	seed   maphash.Seed
-	above  []folder // stack of the parent znodes that the walk is currently in
-	probes []folder
-	shapes map[shape]probed
-	found  []string
+	conn      *ops.Conn
+	seed      maphash.Seed
+	ancestors []parentZnode // stack of the parent znodes that the walk is currently in
+	probes    []parentZnode
+	shapes    map[shape]probeResults
+	found     []string
 }
 
 // parentZnode is a znode with children.
-type folder struct {
+type parentZnode struct {
 	shape   shape
 	noGroup bool
 	child   string // path of the first readable child
@@ -34,7 +34,7 @@ type shape struct {
 }
 
 // probeResults summarizes the probes of one shape.
-type probed struct {
+type probeResults struct {
 	persistent int
 	ephemeral  bool
 }
@@ -47,26 +47,26 @@ const (
 )
 
 func newGroupFinder(conn *ops.Conn) *groupFinder {
-	return &groupFinder{conn: conn, seed: maphash.MakeSeed(), shapes: make(map[shape]probed)}
+	return &groupFinder{conn: conn, seed: maphash.MakeSeed(), shapes: make(map[shape]probeResults)}
 }
 
 // visit processes the next znode of a depth-first walk. recognized means that its children belong to another
 // recipe.
-func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, named bool) error {
-	g.leave(v.Depth)
+func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, recognized bool) error {
+	g.popTo(v.Depth)
 	if v.Depth > 0 {
-		parent := &g.above[v.Depth-1]
+		parent := &g.ancestors[v.Depth-1]
 		parent.noGroup = parent.noGroup || len(v.Children) > 0
 		if parent.child == "" && v.Err == nil {
 			parent.child = v.Path
 		}
 	}
 	if len(v.Children) > 0 {
-		next := folder{shape: shape{depth: v.Depth}, noGroup: named}
+		next := parentZnode{shape: shape{depth: v.Depth}, noGroup: recognized}
 		for _, name := range v.Children {
 			next.shape.names += maphash.String(g.seed, name) // a sum does not depend on the order
 		}
-		g.above = append(g.above, next)
+		g.ancestors = append(g.ancestors, next)
 	}
 	if len(g.probes) < probeBatch {
 		return nil
@@ -75,15 +75,15 @@ func (g *groupFinder) visit(ctx context.Context, v *ops.Visit, named bool) error
 }
 
 // popTo pops the ancestors at this depth and deeper, and queues the possible groups for probing.
-func (g *groupFinder) leave(depth int) {
-	for _, f := range g.above[depth:] {
+func (g *groupFinder) popTo(depth int) {
+	for _, f := range g.ancestors[depth:] {
 		known := g.shapes[f.shape]
 		isData := known.persistent >= shapeSample && !known.ephemeral
 		if !f.noGroup && f.child != "" && !isData {
 			g.probes = append(g.probes, f)
 		}
 	}
-	g.above = g.above[:depth]
+	g.ancestors = g.ancestors[:depth]
 }
 
 // probe reads one child of each queued parent, and keeps the parent if the child is ephemeral or has just
@@ -110,7 +110,7 @@ func (g *groupFinder) probe(ctx context.Context) error {
 
 // finish returns the paths of the possible groups, after the last visit.
 func (g *groupFinder) finish(ctx context.Context) ([]string, error) {
-	g.leave(0)
+	g.popTo(0)
 	err := g.probe(ctx)
 	return g.found, err
 }

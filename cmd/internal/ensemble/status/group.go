@@ -11,7 +11,7 @@ import (
 
 // group reads a znode with only ephemeral children. That is a group, unless their names are random: then it may
 // be kazoo's Semaphore, or a double barrier that has not opened.
-func (r *reader) group(path string) *Job {
+func (r *reader) group(path string) *Recipe {
 	members, ok := r.children(path, wantStat)
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
 		return nil
@@ -20,9 +20,9 @@ func (r *reader) group(path string) *Job {
 	for _, z := range members {
 		names = append(names, z.name)
 	}
-	if ok && len(matching(names, recipelayout.IsRandom)) == len(names) {
-		if job := r.withRandomNames(path, names); job != nil {
-			return job
+	if ok && len(matching(names, recipelayout.IsUUID)) == len(names) {
+		if recipe := r.withRandomNames(path, names); recipe != nil {
+			return recipe
 		}
 	}
 	if slices.ContainsFunc(names, recipelayout.IsPartyMember) {
@@ -30,14 +30,14 @@ func (r *reader) group(path string) *Job {
 		members, read = r.all(childPaths(path, names), wantValue)
 		ok = ok && read
 	}
-	return &Job{State: Active, Members: seenIf(clients(members, memberID), ok)}
+	return &Recipe{State: Active, Members: knownIf(clients(members, memberID), ok)}
 }
 
 // withRandomNames returns the semaphore or the barrier that has these children, or nil for a group.
-func (r *reader) withRandomNames(path string, names []string) *Job {
-	if recipelayout.IsHex(names[0]) {
-		if job := r.semaphore(path); job != nil {
-			return job
+func (r *reader) withRandomNames(path string, names []string) *Recipe {
+	if recipelayout.IsHexUUID(names[0]) {
+		if recipe := r.semaphore(path); recipe != nil {
+			return recipe
 		}
 	}
 	first, _ := r.one(ops.Join(path, names[0]), wantValue)

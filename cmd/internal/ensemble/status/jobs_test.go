@@ -60,7 +60,7 @@ func hide(t *testing.T, c *ops.Conn, path string) {
 
 func look(t *testing.T, c *ops.Conn, root string, limit time.Duration) *status.Report {
 	t.Helper()
-	report, err := status.Look(t.Context(), c, root, limit)
+	report, err := status.Collect(t.Context(), c, root, limit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ var (
 )
 
 // brief returns the JSON of jobs without times and punctuation, and with paths from root on.
-func brief(t *testing.T, root string, all []status.Job) string {
+func brief(t *testing.T, root string, all []status.Recipe) string {
 	t.Helper()
 	var lines []string
 	for _, j := range all {

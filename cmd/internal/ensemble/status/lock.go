@@ -20,25 +20,25 @@ func isShared(z znode) bool {
 var errOrderLost = errtext.New(ops.ErrBadArguments, "the sequence numbers are used up, so the order of the clients is lost; delete the path when it is not in use")
 
 // maxListAttempts limits the attempts to list a queue whose znodes are all deleted before they can be read.
-const maxLists = 3
+const maxListAttempts = 3
 
 // contenders returns the clients of a lock, election or semaphore in queue order. A client with several
 // znodes is represented by its first znode.
-func (r *reader) contenders(path string) (line []znode, ok bool) {
-	for range maxLists {
+func (r *reader) contenders(path string) (contenders []znode, ok bool) {
+	for range maxListAttempts {
 		names, listed := r.names(path)
 		names, ordered := firstZnodes(names)
 		if !ordered {
 			r.fail(path, errOrderLost)
 		}
 		var read bool
-		line, read = r.all(childPaths(path, names), wantValue)
+		contenders, read = r.all(childPaths(path, names), wantValue)
 		ok = listed && ordered && read
-		if !ok || len(line) > 0 || len(names) == 0 {
+		if !ok || len(contenders) > 0 || len(names) == 0 {
 			break
 		}
 	}
-	return line, ok
+	return contenders, ok
 }
 
 // firstZnodes returns the first znode of each client among names, in the order of the queue.
@@ -51,7 +51,7 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 			return nil, false
 		}
 		if queues {
-			entries = append(entries, entry{name, number, recipelayout.Party(name, mark, number)})
+			entries = append(entries, entry{name, number, recipelayout.ContenderID(name, mark, number)})
 		}
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.name, b.name)) })
@@ -66,42 +66,42 @@ func firstZnodes(names []string) (first []string, ordered bool) {
 }
 
 // lock reads a lock or an election.
-func (r *reader) lock(path string, kind recipelayout.Kind) *Job {
-	line, ok := r.contenders(path)
-	if ok && len(line) == 0 {
+func (r *reader) lock(path string, kind recipelayout.Kind) *Recipe {
+	contenders, ok := r.contenders(path)
+	if ok && len(contenders) == 0 {
 		return nil
 	}
-	n := min(1, len(line))
-	for n < len(line) && isShared(line[0]) && isShared(line[n]) {
+	n := min(1, len(contenders))
+	for n < len(contenders) && isShared(contenders[0]) && isShared(contenders[n]) {
 		n++
 	}
-	holders, waiters := line[:n], line[n:]
-	job := &Job{State: Held}
+	holders, waiters := contenders[:n], contenders[n:]
+	recipe := &Recipe{State: Held}
 	if kind == recipelayout.Election {
-		job.State = Led
+		recipe.State = Led
 	}
-	job.setHolders(holders, ok)
-	job.setWaiters(waiters, ok)
+	recipe.setHolders(holders, ok)
+	recipe.setWaiters(waiters, ok)
 	hasSession := func(z znode) bool { return !isPersistent(z) }
 	orphan := slices.IndexFunc(holders, isPersistent)
 	if ok && orphan >= 0 && slices.ContainsFunc(waiters, hasSession) {
-		job.State = Blocked
-		job.Trouble = fmt.Sprintf("clients wait for %s, which no session owns", holders[orphan].name)
+		recipe.State = Blocked
+		recipe.Trouble = fmt.Sprintf("clients wait for %s, which no session owns", holders[orphan].name)
 	}
-	return job
+	return recipe
 }
 
-func (j *Job) setHolders(holders []znode, ok bool) {
+func (j *Recipe) setHolders(holders []znode, ok bool) {
 	clients := []Client{}
 	for _, c := range holders {
-		who, _ := recipelayout.Asked(c.Data)
+		who, _ := recipelayout.ParseRevocation(c.Data)
 		clients = append(clients, newClient(who, c.Stat))
 	}
-	j.Holders = seenIf(clients, ok)
+	j.Holders = knownIf(clients, ok)
 	j.Since = timeIf(oldest(holders), ok)
 }
 
-func (j *Job) setWaiters(waiters []znode, ok bool) {
-	j.Waiters = seenIf(len(waiters), ok)
+func (j *Recipe) setWaiters(waiters []znode, ok bool) {
+	j.Waiters = knownIf(len(waiters), ok)
 	j.Oldest = timeIf(oldest(waiters), ok)
 }

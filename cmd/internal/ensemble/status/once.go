@@ -8,28 +8,28 @@ import (
 )
 
 // once reads the records of --once and --once-per. stem is their path without a suffix.
-func (r *reader) once(stem string) *Job {
+func (r *reader) once(stem string) *Recipe {
 	done, _, doneRead := r.readRunRecord(stem + recipelayout.DoneSuffix)
 	tried, firstTry, triedRead := r.readRunRecord(stem + recipelayout.TriedSuffix)
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
-	job := &Job{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Final: done.Once}
+	recipe := &Recipe{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Final: done.Once}
 	last := done
 	if tried.Began.After(done.Began) || !triedRead {
 		last = tried
-		job.State = Tried
-		job.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
-		if end := tried.Failure; end != nil && isShowable(end.At) {
-			job.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Reason: clientName(end.Reason())}
-			job.State = Failed
-			job.Trouble = "the last try, by " + job.Failure.Who + ", has failed: " + job.Failure.Reason
+		recipe.State = Tried
+		recipe.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
+		if end := tried.Failure; end != nil && isValidJSONTime(end.At) {
+			recipe.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Reason: clientName(end.Reason())}
+			recipe.State = Failed
+			recipe.Trouble = "the last try, by " + recipe.Failure.Who + ", has failed: " + recipe.Failure.Reason
 		}
 	}
 	if len(last.Paths) > 1 {
-		job.Locks = last.Paths
+		recipe.Locks = last.Paths
 	}
-	return job
+	return recipe
 }
 
 // readRunRecord returns a run record and its znode's creation time. Both are zero if the znode is missing or
@@ -41,11 +41,11 @@ func (r *reader) readRunRecord(path string) (run recipelayout.Run, since time.Ti
 	if err != nil || run.Began.IsZero() {
 		return recipelayout.Run{}, time.Time{}, ok
 	}
-	if !isShowable(run.Began) {
+	if !isValidJSONTime(run.Began) {
 		return recipelayout.Run{}, time.Time{}, ok
 	}
 	return run, created(z.Stat), ok
 }
 
 // isValidJSONTime reports whether t can be encoded in JSON.
-func isShowable(t time.Time) bool { return t.UTC().Year() >= 1 && t.UTC().Year() <= 9999 }
+func isValidJSONTime(t time.Time) bool { return t.UTC().Year() >= 1 && t.UTC().Year() <= 9999 }

@@ -11,13 +11,13 @@ import (
 
 // pool reads a worker pool. Task IDs are unordered, so finding the oldest takes a Stat of every unfinished
 // task.
-func (r *reader) pool(path string) *Job {
-	job := &Job{
+func (r *reader) pool(path string) *Recipe {
+	recipe := &Recipe{
 		Workers: r.count(ops.Join(path, recipelayout.PoolWorkers)),
 		Done:    r.count(ops.Join(path, recipelayout.PoolDone)),
 		Dead:    r.count(ops.Join(path, recipelayout.PoolDead)),
 	}
-	job.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), job.Workers, func(z znode) (string, bool) {
+	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), recipe.Workers, func(z znode) (string, bool) {
 		var profile struct{ Failing bool }
 		_ = json.Unmarshal(z.Data, &profile) // a worker without a profile gets no tasks
 		return recipelayout.WorkerName(z.name), profile.Failing
@@ -27,7 +27,7 @@ func (r *reader) pool(path string) *Job {
 	if len(candidates) > 0 {
 		leader = append(leader, newClient(recipelayout.WorkerName(string(candidates[0].Data)), candidates[0].Stat))
 	}
-	job.Holders = seenIf(leader, ok)
+	recipe.Holders = knownIf(leader, ok)
 
 	waiting, waitingRead := r.children(ops.Join(path, recipelayout.PoolWaiting), wantStat)
 	given, givenRead := r.assignedTasks(ops.Join(path, recipelayout.PoolGiven))
@@ -41,12 +41,12 @@ func (r *reader) pool(path string) *Job {
 		running++
 		firstStart = earlier(firstStart, task.Stat.Modified())
 	}
-	job.Backlog = seenIf(len(waiting), waitingRead && givenRead)
-	job.Oldest = timeIf(oldest(waiting), waitingRead && givenRead)
-	job.Running = seenIf(running, givenRead)
-	job.Since = timeIf(firstStart, givenRead)
-	job.State = workState(running, len(waiting))
-	return job
+	recipe.Backlog = knownIf(len(waiting), waitingRead && givenRead)
+	recipe.Oldest = timeIf(oldest(waiting), waitingRead && givenRead)
+	recipe.Running = knownIf(running, givenRead)
+	recipe.Since = timeIf(firstStart, givenRead)
+	recipe.State = workState(running, len(waiting))
+	return recipe
 }
 
 // children reads all children of a znode.
@@ -69,7 +69,7 @@ func (r *reader) assignedTasks(path string) ([]znode, bool) {
 }
 
 // shards reads the members of 'pool shard', and counts the keys that they hold.
-func (r *reader) shards(path string) *Job {
+func (r *reader) shards(path string) *Recipe {
 	members, membersRead := r.children(ops.Join(path, recipelayout.ShardMembers), wantStat)
 	if slices.ContainsFunc(members, isPersistent) {
 		return nil
@@ -82,9 +82,9 @@ func (r *reader) shards(path string) *Job {
 			held++
 		}
 	}
-	job := &Job{State: Active, Members: seenIf(clients(members, byName), membersRead), Keys: seenIf(held, listed && keysRead)}
+	recipe := &Recipe{State: Active, Members: knownIf(clients(members, byName), membersRead), Keys: knownIf(held, listed && keysRead)}
 	if len(members) == 0 {
-		job.State = Idle
+		recipe.State = Idle
 	}
-	return job
+	return recipe
 }

@@ -11,56 +11,56 @@ import (
 )
 
 // queue reads a queue of any layout. It lists the items once, and reads the Stat of a few.
-func (r *reader) queue(path string) *Job {
+func (r *reader) queue(path string) *Recipe {
 	children, listed := r.names(path)
-	folder, side, folders := path, path, children
+	dir, metaPath, dirs := path, path, children
 	items := matching(children, recipelayout.IsItem)
-	if len(items) == 0 && slices.ContainsFunc(children, isQueueFolder) {
-		folder = ops.Join(path, recipelayout.QueueEntries)
-		items, listed = r.names(folder)
+	if len(items) == 0 && slices.ContainsFunc(children, isQueueDir) {
+		dir = ops.Join(path, recipelayout.QueueEntries)
+		items, listed = r.names(dir)
 		items = matching(items, recipelayout.IsItem)
 	}
-	sideListed := true
-	if folder == path {
-		side = path + recipelayout.QueueSideSuffix
-		folders, sideListed = r.names(side)
+	metaListed := true
+	if dir == path {
+		metaPath = path + recipelayout.QueueSiblingSuffix
+		dirs, metaListed = r.names(metaPath)
 	}
-	taken, takenListed := r.folder(side, folders, recipelayout.QueueTaken)
-	delays, delaysListed := r.folder(side, folders, recipelayout.QueueDelayed)
-	ok := listed && sideListed && takenListed && delaysListed
+	taken, takenListed := r.namesIfPresent(metaPath, dirs, recipelayout.QueueTaken)
+	delays, delaysListed := r.namesIfPresent(metaPath, dirs, recipelayout.QueueDelayed)
+	ok := listed && metaListed && takenListed && delaysListed
 
-	b := sortItems(items, taken, delays, time.Now())
-	job := &Job{Backlog: seenIf(len(b.ready)+b.due, ok), Running: seenIf(len(b.claimed), ok), Delayed: seenIf(b.delayed, ok)}
-	job.State = workState(len(b.claimed), len(items))
-	job.Oldest = unknown[time.Time]()
-	job.Since = unknown[time.Time]()
+	b := classifyItems(items, taken, delays, time.Now())
+	recipe := &Recipe{Backlog: knownIf(len(b.ready)+b.due, ok), Running: knownIf(len(b.claimed), ok), Delayed: knownIf(b.delayed, ok)}
+	recipe.State = workState(len(b.claimed), len(items))
+	recipe.Oldest = unknown[time.Time]()
+	recipe.Since = unknown[time.Time]()
 	if ok {
-		pushed, read := r.firstPush(folder, b.ready)
-		job.Oldest = timeIf(earlier(pushed, b.firstDue), read)
-		claims, read := r.all(childPaths(ops.Join(side, recipelayout.QueueTaken), b.claimed), wantStat)
-		job.Since = timeIf(oldest(claims), read)
+		pushed, read := r.firstPush(dir, b.ready)
+		recipe.Oldest = timeIf(earlier(pushed, b.firstDue), read)
+		claims, read := r.all(childPaths(ops.Join(metaPath, recipelayout.QueueTaken), b.claimed), wantStat)
+		recipe.Since = timeIf(oldest(claims), read)
 	}
 	switch {
-	case !sideListed:
-		job.Dead = unknown[int]()
-		job.Workers = unknown[int]()
-	case slices.ContainsFunc(folders, isOwnFolder): // Curator and kazoo consumers create no znodes to count
-		job.Dead = r.count(ops.Join(side, recipelayout.QueueDead))
-		job.Workers = r.count(ops.Join(side, recipelayout.QueueWorkers))
-		job.Failing = r.failingWorkers(ops.Join(side, recipelayout.QueueWorkers), job.Workers, func(z znode) (string, bool) {
+	case !metaListed:
+		recipe.Dead = unknown[int]()
+		recipe.Workers = unknown[int]()
+	case slices.ContainsFunc(dirs, isZooctlQueueDir): // Curator and kazoo consumers create no znodes to count
+		recipe.Dead = r.count(ops.Join(metaPath, recipelayout.QueueDead))
+		recipe.Workers = r.count(ops.Join(metaPath, recipelayout.QueueWorkers))
+		recipe.Failing = r.failingWorkers(ops.Join(metaPath, recipelayout.QueueWorkers), recipe.Workers, func(z znode) (string, bool) {
 			return recipelayout.ParseQueueWorker(z.Data)
 		})
 	}
-	return job
+	return recipe
 }
 
 // failingWorkers returns the workers below dir that are backing off after failures. parse decodes a worker's
 // znode.
-func (r *reader) failingWorkers(folder string, count Figure[int], parse func(znode) (who string, failing bool)) Figure[[]Client] {
+func (r *reader) failingWorkers(dir string, count Metric[int], parse func(znode) (who string, failing bool)) Metric[[]Client] {
 	if n, _ := count.Get(); n == 0 {
-		return Figure[[]Client]{}
+		return Metric[[]Client]{}
 	}
-	workers, ok := r.children(folder, wantValue)
+	workers, ok := r.children(dir, wantValue)
 	var failing []Client
 	for _, z := range workers {
 		if who, is := parse(z); is {
@@ -68,22 +68,22 @@ func (r *reader) failingWorkers(folder string, count Figure[int], parse func(zno
 		}
 	}
 	if ok && failing == nil {
-		return Figure[[]Client]{}
+		return Metric[[]Client]{}
 	}
-	return seenIf(failing, ok)
+	return knownIf(failing, ok)
 }
 
-func isQueueFolder(name string) bool {
-	return slices.Contains(recipelayout.Folders(recipelayout.Queue), name)
+func isQueueDir(name string) bool {
+	return slices.Contains(recipelayout.ParentZnodes(recipelayout.Queue), name)
 }
 
 // isZooctlQueueDir reports whether name is a queue bookkeeping znode that only zooctl creates.
-func isOwnFolder(name string) bool {
-	return isQueueFolder(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
+func isZooctlQueueDir(name string) bool {
+	return isQueueDir(name) && name != recipelayout.QueueEntries && name != recipelayout.QueueTaken
 }
 
 // namesIfPresent lists parent/name if name is among parent's children.
-func (r *reader) folder(parent string, children []string, name string) ([]string, bool) {
+func (r *reader) namesIfPresent(parent string, children []string, name string) ([]string, bool) {
 	if !slices.Contains(children, name) {
 		return nil, true
 	}
@@ -110,7 +110,7 @@ type backlog struct {
 }
 
 // classifyItems groups items by state, given the names of the claim znodes and delay znodes.
-func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
+func classifyItems(items, taken, delays []string, now time.Time) (b backlog) {
 	claimed := make(map[string]bool, len(taken))
 	for _, name := range taken {
 		claimed[name] = true
@@ -143,7 +143,7 @@ func sortItems(items, taken, delays []string, now time.Time) (b backlog) {
 
 // firstPush returns when the oldest item was pushed. Consumers may be deleting the first items, so it reads
 // the 1st, 2nd, 4th, 8th and so on, and uses the first that still exists.
-func (r *reader) firstPush(folder string, names []string) (time.Time, bool) {
+func (r *reader) firstPush(dir string, names []string) (time.Time, bool) {
 	type item struct{ number, name string }
 	items := make([]item, len(names))
 	for i, name := range names {
@@ -152,7 +152,7 @@ func (r *reader) firstPush(folder string, names []string) (time.Time, bool) {
 	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // not by priority
 	var paths []string
 	for n := 1; n <= len(items); n *= 2 {
-		paths = append(paths, ops.Join(folder, items[n-1].name))
+		paths = append(paths, ops.Join(dir, items[n-1].name))
 	}
 	for i, f := range r.fetch(paths, wantStat) {
 		switch {

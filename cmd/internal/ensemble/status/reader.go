@@ -22,7 +22,7 @@ type reader struct {
 
 // maxConcurrentBatch is the largest number of znodes that a reader fetches concurrently with other readers.
 // Larger reads are serialized, or their pending requests would exceed the server's limit.
-const fewZnodes = 8
+const maxConcurrentBatch = 8
 
 // znode is a znode that was read successfully.
 type znode struct {
@@ -35,7 +35,7 @@ func (r *reader) fetch(paths []string, want ops.Want) []ops.Found {
 	if r.err != nil || len(paths) == 0 {
 		return nil
 	}
-	if len(paths) > fewZnodes {
+	if len(paths) > maxConcurrentBatch {
 		r.bulk.Lock()
 		defer r.bulk.Unlock()
 	}
@@ -88,9 +88,9 @@ func (r *reader) names(path string) (names []string, ok bool) {
 }
 
 // count returns the number of children without listing them.
-func (r *reader) count(path string) Figure[int] {
+func (r *reader) count(path string) Metric[int] {
 	z, ok := r.one(path, wantStat)
-	return seenIf(int(z.Stat.NumChildren), ok)
+	return knownIf(int(z.Stat.NumChildren), ok)
 }
 
 // childPaths returns the paths of children.

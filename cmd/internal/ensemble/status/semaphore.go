@@ -8,12 +8,12 @@ import (
 )
 
 // semaphore reads a semaphore of zooctl, Curator or kazoo.
-func (r *reader) semaphore(path string) *Job {
+func (r *reader) semaphore(path string) *Recipe {
 	top, read := r.one(path, ops.Want{Data: true, Children: true})
-	permits, counted := recipelayout.Count(top.Data)
-	job := &Job{Kind: recipelayout.Semaphore, State: Idle}
+	permits, counted := recipelayout.ParseCount(top.Data)
+	recipe := &Recipe{Kind: recipelayout.Semaphore, State: Idle}
 	if counted || !read { // Curator does not store the number
-		job.Permits = seenIf(permits, read)
+		recipe.Permits = knownIf(permits, read)
 	}
 	var holders, waiters []znode
 	var held, queued bool
@@ -28,19 +28,19 @@ func (r *reader) semaphore(path string) *Job {
 		if read && !counted {
 			return nil
 		}
-		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHex)), wantValue) // kazoo's Semaphore layout
+		holders, held = r.all(childPaths(path, matching(top.Children, recipelayout.IsHexUUID)), wantValue) // kazoo's Semaphore layout
 		slices.SortFunc(holders, byCreation)
 		waiters, queued = r.contenders(path + recipelayout.KazooWaitersSuffix)
 	}
-	job.setHolders(holders, read && held)
-	job.setWaiters(waiters, read && queued)
+	recipe.setHolders(holders, read && held)
+	recipe.setWaiters(waiters, read && queued)
 	switch {
 	case len(holders) > 0:
-		job.State = Held
+		recipe.State = Held
 	case len(waiters) > 0:
-		job.State = Waiting
+		recipe.State = Waiting
 	}
-	return job
+	return recipe
 }
 
 // withoutFirstWaiter removes the permit znode that the first waiter creates before it holds a permit. permits

@@ -11,11 +11,11 @@ import (
 
 // markIfStuck marks the recipe stuck or overdue if a client, an item or its last success is older than limit.
 // A zero limit disables the check.
-func (j *Job) markIfStuck(now time.Time, limit time.Duration) {
+func (j *Recipe) markIfStuck(now time.Time, limit time.Duration) {
 	if limit <= 0 || j.State == Blocked {
 		return
 	}
-	check := func(f Figure[time.Time], state State, format string) {
+	check := func(f Metric[time.Time], state State, format string) {
 		if since, ok := f.Get(); ok && now.Sub(since) > limit && j.State != state {
 			j.State = state
 			j.Trouble = strings.TrimSuffix(fmt.Sprintf(format, since.Format(time.RFC3339))+"; "+j.Trouble, "; ")
@@ -63,8 +63,8 @@ func (r *Report) Verdict() Verdict {
 }
 
 // Troubled returns the recipes that are blocked, stuck, failed or overdue.
-func (r *Report) Troubled() []Job {
-	var some []Job
+func (r *Report) Troubled() []Recipe {
+	var some []Recipe
 	for _, j := range r.Jobs {
 		if j.Trouble != "" {
 			some = append(some, j)
@@ -75,5 +75,5 @@ func (r *Report) Troubled() []Job {
 
 // IsCritical reports whether a job is overdue because it fails.
 func (r *Report) IsCritical() bool {
-	return slices.ContainsFunc(r.Jobs, func(j Job) bool { return j.State == Overdue && j.Failure != nil })
+	return slices.ContainsFunc(r.Jobs, func(j Recipe) bool { return j.State == Overdue && j.Failure != nil })
 }

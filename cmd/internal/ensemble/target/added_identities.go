@@ -27,9 +27,9 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 		return id, &failure.UsageError{Reason: "want the scheme and the secret as two words, as in: digest USER:PASSWORD"}
 	case aclparse.IsReference(secret):
 		id.Data, err = cr.secret(ctx, label, userdir.ExpandReference(cr.Getenv, secret), scheme, "")
-	case secret == "" && cr.Ask == nil && !slices.Contains(withoutSecret, scheme):
+	case secret == "" && cr.Ask == nil && !slices.Contains(secretlessSchemes, scheme):
 		return id, &failure.UsageError{Reason: "the secret is missing, and there is no terminal to ask on"}
-	case secret == "" && !slices.Contains(withoutSecret, scheme):
+	case secret == "" && !slices.Contains(secretlessSchemes, scheme):
 		id.Data, err = cr.Ask(ctx, scheme+" secret: ")
 	}
 	if err == nil && scheme == "digest" && (!slices.Contains(id.Data, ':') || slices.Contains(id.Data, 0)) {
@@ -38,8 +38,8 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	return id, err
 }
 
-// withoutSecret are the schemes that take the identity from the connection.
-var withoutSecret = []string{"ip", "x509"}
+// secretlessSchemes are the schemes that take the identity from the connection.
+var secretlessSchemes = []string{"ip", "x509"}
 
 func addedKey(t *Target, n int) string { return fmt.Sprintf("added %d\n%s", n, t) }
 

@@ -15,21 +15,21 @@ import (
 
 // errLiteralSecret rejects a secret on the command line, where every local user can read it. The message does
 // not echo the secret.
-var errLiteral = &failure.UsageError{
+var errLiteralSecret = &failure.UsageError{
 	Reason: "--auth: a secret has no place on a command line",
 	Hint:   "give SCHEME:@FILE, SCHEME:env:VAR, or SCHEME alone to be asked for it",
 }
 
 // CheckAuth validates a value of --auth. It rejects a value that contains the secret itself.
 func CheckAuth(value string) error {
-	scheme, where, ok := strings.Cut(value, ":")
+	scheme, ref, ok := strings.Cut(value, ":")
 	switch {
 	case scheme == "":
-		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteral.Hint}
-	case scheme == schemeKerberos && ok && (!strings.HasPrefix(where, "@") || where == "@"):
+		return &failure.UsageError{Reason: "--auth: the scheme is missing", Hint: errLiteralSecret.Hint}
+	case scheme == schemeKerberos && ok && (!strings.HasPrefix(ref, "@") || ref == "@"):
 		return &failure.UsageError{Reason: "--auth: want kerberos for the ticket cache, or kerberos:@KEYTAB"}
-	case ok && !aclparse.IsReference(where):
-		return errLiteral
+	case ok && !aclparse.IsReference(ref):
+		return errLiteralSecret
 	}
 	return nil
 }
@@ -39,8 +39,8 @@ func CheckAuth(value string) error {
 func splitIdentities(value string) []string {
 	var all []string
 	for part := range strings.SplitSeq(value, ",") {
-		_, where, _ := strings.Cut(part, ":")
-		if len(all) == 0 || aclparse.IsReference(where) || part == schemeKerberos {
+		_, ref, _ := strings.Cut(part, ":")
+		if len(all) == 0 || aclparse.IsReference(ref) || part == schemeKerberos {
 			all = append(all, part)
 		} else {
 			all[len(all)-1] += "," + part
@@ -52,71 +52,71 @@ func splitIdentities(value string) []string {
 // identities reads the secrets that --auth or the context refers to.
 func (cr *Credentials) identities(ctx context.Context, t *Target) ([]ops.Auth, error) {
 	var all []ops.Auth
-	for i, value := range t.access.Auth {
+	for i, value := range t.settings.Auth {
 		if err := CheckAuth(value); err != nil {
 			return nil, err
 		}
-		scheme, where, _ := strings.Cut(value, ":")
+		scheme, ref, _ := strings.Cut(value, ":")
 		if scheme == schemeKerberos {
 			continue
 		}
-		data, err := cr.secret(ctx, "--auth", where, scheme, fmt.Sprint(t, t.access.Auth[:i+1]))
+		data, err := cr.secret(ctx, "--auth", ref, scheme, fmt.Sprint(t, t.settings.Auth[:i+1]))
 		if err == nil && (scheme == "digest" || scheme == "sasl") {
-			err = checkPassword("--auth", where, data)
+			err = checkPassword("--auth", ref, data)
 		}
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: renewable(fileOf(where))})
+		all = append(all, ops.Auth{Scheme: scheme, Data: data, File: rereadablePath(fileOf(ref))})
 	}
 	return all, nil
 }
 
 // secret resolves ref, which is @FILE, env:VAR, or "" to prompt the user. A typed secret is cached under
 // cacheKey, so the user is prompted only once.
-func (cr *Credentials) secret(ctx context.Context, flag, where, what, which string) ([]byte, error) {
-	if file, ok := strings.CutPrefix(where, "@"); ok {
+func (cr *Credentials) secret(ctx context.Context, flag, ref, what, cacheKey string) ([]byte, error) {
+	if file, ok := strings.CutPrefix(ref, "@"); ok {
 		data, err := secretFile(flag, file)
 		if len(bytes.TrimSpace(data)) < len(data) {
-			cr.Notice(flag + " " + where + ": the secret begins or ends with a space, which counts as part of it")
+			cr.Notice(flag + " " + ref + ": the secret begins or ends with a space, which counts as part of it")
 		}
 		return data, err
 	}
-	if name, ok := strings.CutPrefix(where, "env:"); ok {
+	if name, ok := strings.CutPrefix(ref, "env:"); ok {
 		data := []byte(cr.Getenv(name))
 		if len(data) == 0 {
 			return nil, &failure.UsageError{Reason: flag + ": the variable " + name + " is not set"}
 		}
 		return data, nil
 	}
-	if typed, ok := cr.Typed.Get(which); ok {
+	if typed, ok := cr.Typed.Get(cacheKey); ok {
 		return typed, nil
 	}
 	data, err := cr.ask(ctx, flag, what)
 	if err == nil {
-		cr.Typed.Keep(which, data)
+		cr.Typed.Keep(cacheKey, data)
 	}
 	return data, err
 }
 
 // Password reads the password of a digest identity from ref: @FILE, env:VAR, or "" to prompt for it. A USER:
 // prefix is removed, so the same secret also works for --auth.
-func (cr *Credentials) Password(ctx context.Context, user, where string) (string, error) {
-	data, err := cr.secret(ctx, "digest", where, user, "password of "+user)
+func (cr *Credentials) Password(ctx context.Context, user, ref string) (string, error) {
+	data, err := cr.secret(ctx, "digest", ref, user, "password of "+user)
 	if err == nil {
-		err = checkPassword("digest", where, data)
+		err = checkPassword("digest", ref, data)
 	}
 	return strings.TrimPrefix(string(data), user+":"), err
 }
 
 // checkPassword rejects an empty secret file and a secret that contains NUL. Servers accept any digest
 // credentials, so the session would silently get the wrong identity.
-func checkPassword(flag, where string, data []byte) error {
+func checkPassword(flag, ref string, data []byte) error {
 	switch {
-	case len(data) == 0 && where != "":
-		return &failure.UsageError{Reason: flag + " " + where + ": the file holds no secret"}
+	case len(data) == 0 && ref != "":
+		return &failure.UsageError{Reason: flag + " " + ref + ": the file holds no secret"}
 	case bytes.IndexByte(data, 0) >= 0:
-		return &failure.UsageError{Reason: flag + " " + where + ": the secret contains a NUL", Hint: "save it as UTF-8"}
+		return &failure.UsageError{Reason: flag + " " + ref + ": the secret contains a NUL", Hint: "save it as UTF-8"}
 	}
 	return nil
 }

@@ -23,32 +23,32 @@ func (e *environment) set(name, value string) {
 // ChildEnvironment returns the environment for a child command that uses t. Identities whose secret was typed
 // or comes from env:VAR are not passed on, and VAR is removed, unless ZOOCTL_AUTH lists the identity.
 func (r *Resolver) ChildEnvironment(t *Target) []string {
-	env := r.environmentOn(t)
-	s := t.access
+	env := r.baseEnvironment(t)
+	s := t.settings
 	s.Auth = nil
-	for _, value := range t.access.Auth {
-		_, where, _ := strings.Cut(value, ":")
-		if name, ok := strings.CutPrefix(where, "env:"); ok && !r.isExported(value) {
+	for _, value := range t.settings.Auth {
+		_, ref, _ := strings.Cut(value, ":")
+		if name, ok := strings.CutPrefix(ref, "env:"); ok && !r.isExported(value) {
 			env.set(name, "")
 		} else if !r.isTyped(value) {
 			s.Auth = append(s.Auth, value)
 		}
 	}
-	return lockenv.On(r.handDown(env, t, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
+	return lockenv.WithEnsemble(r.passSettings(env, t, s), lockenv.Ensemble{Servers: t.String(), Context: t.Context})
 }
 
 // ShellEnvironment returns the environment for a system shell command that uses t. The user typed that
 // command, so variables that hold secrets are kept.
 func (r *Resolver) ShellEnvironment(t *Target) []string {
-	s := t.access
+	s := t.settings
 	s.Auth = slices.DeleteFunc(slices.Clone(s.Auth), r.isTyped)
-	return r.handDown(r.environmentOn(t), t, s)
+	return r.passSettings(r.baseEnvironment(t), t, s)
 }
 
 // BackgroundEnvironment returns the environment for a background process that continues this invocation. The
 // process shares the working directory and receives the typed secrets, so the settings are passed unchanged.
 func (r *Resolver) BackgroundEnvironment(t *Target) []string {
-	settings := t.access.layer()
+	settings := t.settings.layer()
 	handed, _ := r.inherited() // CheckEnvironment reports the error
 	env := r.withInherited(os.Environ(), handed, t, settings, settings)
 	if c := r.Shell; c.Count() > 0 && r.Named.Count() == 0 {
@@ -69,11 +69,11 @@ func (r *Resolver) isTyped(identity string) bool {
 }
 
 // baseEnvironment returns this process's environment plus the servers and safeguards of t.
-func (r *Resolver) environmentOn(t *Target) environment {
+func (r *Resolver) baseEnvironment(t *Target) environment {
 	env := environment(os.Environ())
 	env.set("ZOOCTL_SERVERS", t.String())
-	for _, guard := range r.GuardEnvironment(t) {
-		name, value, _ := strings.Cut(guard, "=")
+	for _, safeguard := range r.GuardEnvironment(t) {
+		name, value, _ := strings.Cut(safeguard, "=")
 		env.set(name, value)
 	}
 	return env
@@ -81,7 +81,7 @@ func (r *Resolver) environmentOn(t *Target) environment {
 
 // passSettings adds s, the settings for t, to a child's environment. File names are made absolute because the
 // child may change directory.
-func (r *Resolver) handDown(env environment, t *Target, s Settings) []string {
+func (r *Resolver) passSettings(env environment, t *Target, s Settings) []string {
 	if UsesTLS(s.TLS) {
 		s.On = new(true)
 	}
@@ -97,16 +97,16 @@ func (r *Resolver) handDown(env environment, t *Target, s Settings) []string {
 // withInherited adds t's settings to h and stores the result in env as ZOOCTL_INHERITED. It also sets each
 // setting's own variable, such as ZOOCTL_AUTH, to the value in shown.
 func (r *Resolver) withInherited(env environment, h inherited, t *Target, settings, shown Layer) []string {
-	next := inherited{Variables: map[string]shownVariable{}, Named: h.Named}
+	next := inherited{Variables: map[string]exportedVariable{}, Named: h.Named}
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {
 		return slices.Equal(e.Servers, t.Servers) && e.Context == t.Context
 	})
 	next.Ensembles = append(next.Ensembles, inheritedEnsemble{t.Servers, t.Context, settings})
 	for _, name := range SettingFlags() {
 		variable := VariableOf(name)
-		v := shownVariable{Shown: strings.ToValidUTF8(strings.Join(shown[name], ","), "\uFFFD"), Own: h.own(variable, r.Getenv(variable))}
+		v := exportedVariable{Shown: strings.ToValidUTF8(strings.Join(shown[name], ","), "\uFFFD"), Own: h.userValue(variable, r.Getenv(variable))}
 		env.set(variable, v.Shown)
-		if v != (shownVariable{}) {
+		if v != (exportedVariable{}) {
 			next.Variables[variable] = v
 		}
 	}

@@ -34,14 +34,14 @@ func (cr *Credentials) Config(ctx context.Context, t *Target) (c ops.Config, err
 		Servers: t.Servers, Chroot: t.Chroot, Name: t.Label(), ReadOnly: t.ReadOnly,
 		ConnectTimeout: t.ConnectTimeout, SessionTimeout: t.SessionTimeout, MaxBuffer: t.MaxBuffer(),
 	}
-	if err := cr.configureACL(ctx, t.access.DefaultACL, &c); err != nil {
+	if err := cr.configureACL(ctx, t.settings.DefaultACL, &c); err != nil {
 		return c, err
 	}
 	if c.TLS, err = cr.tlsConfig(ctx, t); err != nil {
 		return c, err
 	}
-	if c.Kerberos = KerberosLogin(t.access.Auth, t.access.Kerberos); c.Kerberos != nil {
-		if err := checkKerberos(t.access.Auth); err != nil {
+	if c.Kerberos = KerberosLogin(t.settings.Auth, t.settings.Kerberos); c.Kerberos != nil {
+		if err := checkKerberos(t.settings.Auth); err != nil {
 			return c, err
 		}
 	}
@@ -69,7 +69,7 @@ func (cr *Credentials) ask(ctx context.Context, flag, what string) ([]byte, erro
 	if cr.Ask != nil {
 		return cr.Ask(ctx, what+" secret: ")
 	}
-	hint := errLiteral.Hint
+	hint := errLiteralSecret.Hint
 	if flag == "--tls-password" {
 		hint = errLiteralPassword.Hint
 	}

@@ -68,7 +68,7 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	if err != nil {
 		return err
 	}
-	passwords := func(user, where string) (string, error) { return cr.Password(ctx, user, where) }
+	passwords := func(user, ref string) (string, error) { return cr.Password(ctx, user, ref) }
 	for i, e := range entries {
 		if entries[i], err = aclparse.WithHash(e, passwords); err != nil {
 			return err

@@ -47,7 +47,7 @@ func (cr *Credentials) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 
 // JavaTLS returns a Java client's TLS settings, read from the optional properties file and the -D flags in
 // the environment. If these do not enable TLS, it returns fallback.
-func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
+func (cr *Credentials) JavaTLS(file string, fallback *ops.TLS) (*ops.TLS, error) {
 	var files []string
 	if file != "" {
 		files = append(files, file)
@@ -56,7 +56,7 @@ func (cr *Credentials) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
 	if err != nil {
 		return nil, JavaFailure(err)
 	}
-	secure, err := javaTLS(client, usual)
+	secure, err := javaTLS(client, fallback)
 	return secure, JavaFailure(err)
 }
 
@@ -84,17 +84,17 @@ func JavaFailure(err error) error {
 	return err
 }
 
-func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
+func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	on, err := client.Secure()
 	if err != nil {
 		return nil, err
 	}
 	unused := client.UnusedTLS()
-	if !on && (usual == nil || unused == nil) {
+	if !on && (fallback == nil || unused == nil) {
 		if unused != nil {
 			client.Warnings = append(client.Warnings, unused.Error()+", as in Java")
 		}
-		return usual, nil
+		return fallback, nil
 	}
 	t, err := client.TLS()
 	if err != nil {
@@ -106,7 +106,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 	}
 	c := &ops.TLS{}
 	if !on { // zooctl's own environment variables enabled TLS
-		*c = *usual
+		*c = *fallback
 	}
 	if t.Versions != "" {
 		c.Versions = limits.Versions
@@ -118,7 +118,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 		c.ServerName = "*"
 	}
 	err = openJavaStore("trust store", t.Trust, func(s keystore.Store) (err error) {
-		c.RootsFrom = renewableStore(s, t.Trust.PasswordFile)
+		c.RootsFrom = rereadableStore(s, t.Trust.PasswordFile)
 		c.Roots, err = keystore.Certificates(s)
 		return err
 	})
@@ -127,7 +127,7 @@ func javaTLS(client *javaconf.Client, usual *ops.TLS) (*ops.TLS, error) {
 	}
 	err = openJavaStore("key store", t.Key, func(s keystore.Store) error {
 		cert, err := keystore.Key(s)
-		c.Certificate, c.CertificateFrom = &cert, renewableStore(s, t.Key.PasswordFile)
+		c.Certificate, c.CertificateFrom = &cert, rereadableStore(s, t.Key.PasswordFile)
 		return err
 	})
 	return c, err

@@ -11,8 +11,8 @@ import (
 func (t *Target) Through(addresses []string, readOnly bool) *Target {
 	through := *t
 	through.Servers, through.Cluster, through.Context, through.ReadOnly = addresses, "", "", readOnly
-	through.typed = through.String()
-	through.access.TLS = config.TLS{On: new(false)}
+	through.rawServers = through.String()
+	through.settings.TLS = config.TLS{On: new(false)}
 	return &through
 }
 

@@ -118,7 +118,7 @@ func (r *Resolver) find(ctx context.Context, c Ensemble) (*Target, error) {
 		if err != nil {
 			return nil, &failure.Failure{Op: "--servers", Path: c.Servers, Err: &failure.UsageError{Reason: err.Error()}}
 		}
-		return &Target{Servers: servers, Chroot: chroot, typed: c.Servers}, nil
+		return &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}, nil
 	case c.Cluster != "":
 		return findCluster(ctx, c.Cluster)
 	}
@@ -154,7 +154,7 @@ func contextTarget(name string, c config.Context) (*Target, error) {
 	}
 	return &Target{
 		Servers: servers, Chroot: chroot, Context: name,
-		ReadOnly: c.ReadOnly, Protected: c.Protected, access: accessOf(c),
+		ReadOnly: c.ReadOnly, Protected: c.Protected, settings: settingsOf(c),
 		ConnectTimeout: time.Duration(c.ConnectTimeout), SessionTimeout: time.Duration(c.SessionTimeout),
 	}, nil
 }
@@ -168,7 +168,7 @@ func (r *Resolver) apply(ctx context.Context, t *Target) {
 	if r.SessionTimeout.Given || t.SessionTimeout == 0 {
 		t.SessionTimeout = r.SessionTimeout.Value
 	}
-	r.applyAccess(ctx, t)
+	r.applySettings(ctx, t)
 	t.ReadOnly = t.ReadOnly || r.ReadOnly
-	r.inheritGuards(t)
+	r.inheritSafeguards(t)
 }

@@ -24,7 +24,7 @@ type Settings struct {
 	config.Kerberos
 }
 
-func accessOf(c config.Context) Settings {
+func settingsOf(c config.Context) Settings {
 	return Settings{c.Auth, c.DefaultACL, c.MaxBuffer, c.TLS, c.Kerberos}
 }
 
@@ -79,7 +79,7 @@ func (s Settings) layer() Layer {
 }
 
 // override replaces the settings that are present in l. Flag parsing has already validated the values.
-func (s *Settings) overrule(l Layer) {
+func (s *Settings) override(l Layer) {
 	if len(l) == 0 {
 		return
 	}
@@ -109,7 +109,7 @@ func (s *Settings) overrule(l Layer) {
 // directories, too.
 func (l Layer) StoreIn(c *config.Context) error {
 	var given Settings
-	given.overrule(l)
+	given.override(l)
 	given, err := given.absolute()
 	given.putInto(c)
 	return err
@@ -144,16 +144,16 @@ func (s Settings) absolute() (Settings, error) {
 
 // absoluteIdentity makes the file in SCHEME:@FILE absolute.
 func absoluteIdentity(value string) (string, error) {
-	scheme, where, _ := strings.Cut(value, ":")
-	where, err := absoluteReference(where)
-	return strings.TrimSuffix(scheme+":"+where, ":"), err
+	scheme, ref, _ := strings.Cut(value, ":")
+	ref, err := absoluteReference(ref)
+	return strings.TrimSuffix(scheme+":"+ref, ":"), err
 }
 
 // absoluteReference makes the file in @FILE absolute.
-func absoluteReference(where string) (string, error) {
-	file, ok := strings.CutPrefix(where, "@")
+func absoluteReference(ref string) (string, error) {
+	file, ok := strings.CutPrefix(ref, "@")
 	if !ok {
-		return where, nil
+		return ref, nil
 	}
 	file, err := filepath.Abs(file)
 	return "@" + file, err

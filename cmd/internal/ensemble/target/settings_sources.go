@@ -13,11 +13,11 @@ import (
 
 // applySettings overrides the settings from t's context. In increasing precedence, the sources are the
 // environment, the flags of an enclosing shell, and this invocation's flags.
-func (r *Resolver) applyAccess(ctx context.Context, t *Target) {
-	t.access.overrule(r.environmentFor(t))
+func (r *Resolver) applySettings(ctx context.Context, t *Target) {
+	t.settings.override(r.environmentFor(t))
 	for _, flags := range r.Flags {
 		if len(flags.Settings) > 0 && r.isEnsembleOf(ctx, flags, t) {
-			t.access.overrule(flags.Settings)
+			t.settings.override(flags.Settings)
 		}
 	}
 }
@@ -57,9 +57,9 @@ const envInherited = "ZOOCTL_INHERITED"
 // to the parent's ensemble, whereas a value set by the user applies to every ensemble. Variables lets a child
 // distinguish the two.
 type inherited struct {
-	Ensembles []inheritedEnsemble      `json:"ensembles"` // the outermost first
-	Variables map[string]shownVariable `json:"variables,omitempty"`
-	Named     Ensemble                 `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
+	Ensembles []inheritedEnsemble         `json:"ensembles"` // the outermost first
+	Variables map[string]exportedVariable `json:"variables,omitempty"`
+	Named     Ensemble                    `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
 }
 
 type inheritedEnsemble struct {
@@ -69,7 +69,7 @@ type inheritedEnsemble struct {
 }
 
 // exportedVariable records how a parent changed the environment variable of a setting.
-type shownVariable struct {
+type exportedVariable struct {
 	Shown string `json:"shown,omitempty"` // the parent's value; a different value was set by an intermediate script
 	Own   string `json:"own,omitempty"`   // the user's value, which the parent has replaced
 }
@@ -93,7 +93,7 @@ func (r *Resolver) CheckEnvironment() error {
 func (r *Resolver) UserValues(flag string) []string {
 	h, _ := r.inherited() // CheckEnvironment reports the error
 	variable := VariableOf(flag)
-	if value := h.own(variable, r.Getenv(variable)); value != "" {
+	if value := h.userValue(variable, r.Getenv(variable)); value != "" {
 		return r.variableValues(flag, value)
 	}
 	return nil
@@ -139,7 +139,7 @@ func (h inherited) settingsFor(t *Target) (Layer, bool) {
 
 // userValue returns the user's value of a variable, given its current value. It undoes a parent's
 // replacement.
-func (h inherited) own(variable, value string) string {
+func (h inherited) userValue(variable, value string) string {
 	if v := h.Variables[variable]; value == v.Shown {
 		return v.Own
 	}
@@ -161,7 +161,7 @@ func (r *Resolver) environmentFor(t *Target) Layer {
 			continue
 		}
 		delete(l, name)
-		if value = h.own(variable, value); value != "" {
+		if value = h.userValue(variable, value); value != "" {
 			l[name] = r.variableValues(name, value)
 		}
 	}

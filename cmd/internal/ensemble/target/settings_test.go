@@ -47,33 +47,33 @@ func TestEverySettingReachesItsEnsembleAndNoOther(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	want, err := given.absolute()
-	if files := strings.Count((&Target{access: want}).Key(), dir); err != nil || files != 9 {
+	if files := strings.Count((&Target{settings: want}).Key(), dir); err != nil || files != 9 {
 		t.Fatalf("%d absolute names in %v: %v", files, want, err)
 	}
-	env := resolverIn(nil).ChildEnvironment(&Target{Servers: []string{"a:1", "b:1"}, access: given})
+	env := resolverIn(nil).ChildEnvironment(&Target{Servers: []string{"a:1", "b:1"}, settings: given})
 	t.Chdir(t.TempDir())
 	for servers, want := range map[string]Settings{"": want, "b:1/app": want, "c:1": {}, "a:1,c:1": {}} {
 		child := resolverIn(env)
 		child.Named.Servers = servers
-		if got := resolve(t, child); !reflect.DeepEqual(got.access, want) {
-			t.Errorf("-z %s: %v", servers, got.access.layer())
+		if got := resolve(t, child); !reflect.DeepEqual(got.settings, want) {
+			t.Errorf("-z %s: %v", servers, got.settings.layer())
 		}
 	}
 
 	// --fenced checks the outer lock from below a lock on another ensemble.
 	inner := resolverIn(resolverIn(env).ChildEnvironment(&Target{Servers: []string{"c:1"}}))
-	if got := resolve(t, inner); len(got.access.layer()) > 0 {
-		t.Errorf("the inner ensemble: %v", got.access.layer())
+	if got := resolve(t, inner); len(got.settings.layer()) > 0 {
+		t.Errorf("the inner ensemble: %v", got.settings.layer())
 	}
-	if got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.access, want) {
-		t.Errorf("the outer lock: %v, %v", got.access.layer(), err)
+	if got, err := inner.LockTarget(t.Context(), lockenv.Ensemble{Servers: "a:1,b:1"}, resolve(t, inner)); err != nil || !reflect.DeepEqual(got.settings, want) {
+		t.Errorf("the outer lock: %v, %v", got.settings.layer(), err)
 	}
 }
 
 func TestSessionsWithDifferentSettingsAreNotShared(t *testing.T) {
 	for name, values := range everySetting(t).layer() {
 		var one Target
-		if one.access.overrule(Layer{name: values}); one.Key() == new(Target).Key() {
+		if one.settings.override(Layer{name: values}); one.Key() == new(Target).Key() {
 			t.Errorf("--%s does not count", name)
 		}
 	}

@@ -40,9 +40,9 @@ type Target struct {
 	SessionTimeout      time.Duration // 0 is the default
 	WaitsForStart       bool          // the user set the connect timeout, so it also covers refused connections
 
-	typed  string // the servers as they were given
-	access Settings
-	pinned *ops.Config // see Credentials.Pin
+	rawServers string // the servers as they were given
+	settings   Settings
+	pinned     *ops.Config // see Credentials.Pin
 }
 
 // Label describes the target for messages: "cluster dev", "context prod", or the connection string.
@@ -53,7 +53,7 @@ func (t *Target) Label() string {
 	case t.Context != "":
 		return "context " + t.Context
 	}
-	return t.typed
+	return t.rawServers
 }
 
 // Name describes the target for confirmation prompts, such as "the protected context prod".
@@ -65,7 +65,7 @@ func (t *Target) Name() string {
 }
 
 // MaxBuffer returns the servers' jute.maxbuffer, or 0 for the default.
-func (t *Target) MaxBuffer() int { return int(t.access.MaxBuffer) }
+func (t *Target) MaxBuffer() int { return int(t.settings.MaxBuffer) }
 
 // String returns the target's connection string.
 func (t *Target) String() string { return strings.Join(t.Servers, ",") + t.Chroot }
@@ -77,15 +77,15 @@ func (t *Target) Hint(err error, path string) string {
 		return startServers.With(t.Cluster)
 	case t.Chroot != "" && path == "/" && errors.Is(err, ops.ErrNoNode):
 		return createChroot.With(t.Chroot)
-	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.access.DefaultACL, "auth:") && len(t.access.Auth) == 0:
-		return "the default ACL " + t.access.DefaultACL + " needs an identity: give one with --auth"
+	case errors.Is(err, ops.ErrInvalidACL) && strings.Contains(t.settings.DefaultACL, "auth:") && len(t.settings.Auth) == 0:
+		return "the default ACL " + t.settings.DefaultACL + " needs an identity: give one with --auth"
 	}
 	return ""
 }
 
 // Key returns a string that is equal for targets that can share a session.
 func (t *Target) Key() string {
-	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.access.layer())
+	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.settings.layer())
 }
 
 // IsKeyOf reports whether key belongs to a target with the same servers and chroot as t.

@@ -56,16 +56,16 @@ func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 
 // tlsConfig loads t's certificates and key. It returns nil if TLS is off.
 func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, error) {
-	if !UsesTLS(t.access.TLS) {
+	if !UsesTLS(t.settings.TLS) {
 		return nil, nil
 	}
-	c, err := tlsWithoutFiles(t.access.TLS)
+	c, err := tlsWithoutFiles(t.settings.TLS)
 	if err != nil {
 		return nil, err
 	}
-	if t.access.CA != "" {
-		err := cr.openStore(ctx, t, "--tls-ca", t.access.CA, func(s keystore.Store, passwordFile string) (err error) {
-			c.RootsFrom = renewableStore(s, passwordFile)
+	if t.settings.CA != "" {
+		err := cr.openStore(ctx, t, "--tls-ca", t.settings.CA, func(s keystore.Store, passwordFile string) (err error) {
+			c.RootsFrom = rereadableStore(s, passwordFile)
 			c.Roots, err = keystore.Certificates(s)
 			return err
 		})
@@ -73,18 +73,18 @@ func (cr *Credentials) tlsConfig(ctx context.Context, t *Target) (*ops.TLS, erro
 			return nil, err
 		}
 	}
-	if t.access.Cert == "" {
+	if t.settings.Cert == "" {
 		return c, nil
 	}
 	var key []byte
-	if t.access.Key != "" {
-		if key, err = readSmallFile(t.access.Key); err != nil {
-			return nil, &failure.Failure{Op: "--tls-key", Path: t.access.Key, Err: err}
+	if t.settings.Key != "" {
+		if key, err = readSmallFile(t.settings.Key); err != nil {
+			return nil, &failure.Failure{Op: "--tls-key", Path: t.settings.Key, Err: err}
 		}
 	}
-	return c, cr.openStore(ctx, t, "--tls-cert", t.access.Cert, func(s keystore.Store, passwordFile string) error {
-		s.KeyName = t.access.Key
-		c.CertificateFrom = renewableStore(s, passwordFile)
+	return c, cr.openStore(ctx, t, "--tls-cert", t.settings.Cert, func(s keystore.Store, passwordFile string) error {
+		s.KeyName = t.settings.Key
+		c.CertificateFrom = rereadableStore(s, passwordFile)
 		s.Data = append(append(s.Data, '\n'), key...)
 		if key == nil {
 			s.Data = s.Data[:len(s.Data)-1]
@@ -102,19 +102,19 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 		return &failure.Failure{Op: flag, Path: file, Err: err}
 	}
 	s := keystore.Store{Name: file, Data: data}
-	passwordFlag, where := "--tls-password", t.access.Password
-	if flag == "--tls-ca" && t.access.CAPassword != "" {
-		passwordFlag, where = "--tls-ca-password", t.access.CAPassword //nolint:gosec // the name of a flag
+	passwordFlag, ref := "--tls-password", t.settings.Password
+	if flag == "--tls-ca" && t.settings.CAPassword != "" {
+		passwordFlag, ref = "--tls-ca-password", t.settings.CAPassword //nolint:gosec // the name of a flag
 	}
-	if where != "" {
-		password, err := cr.secret(ctx, passwordFlag, where, "", "")
+	if ref != "" {
+		password, err := cr.secret(ctx, passwordFlag, ref, "", "")
 		if err != nil {
 			return err
 		}
 		s.Password = string(password)
 	}
-	err = read(s, fileOf(where))
-	if errors.Is(err, keystore.ErrPassword) && where == "" {
+	err = read(s, fileOf(ref))
+	if errors.Is(err, keystore.ErrPassword) && ref == "" {
 		typed := fmt.Sprint("tls ", file)
 		password, failed := cr.secret(ctx, "--tls-password", "", file, typed)
 		if failed != nil {
@@ -125,7 +125,7 @@ func (cr *Credentials) openStore(ctx context.Context, t *Target, flag, file stri
 			cr.Typed.Forget(typed)
 		}
 	}
-	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.access.CAPassword == "" {
+	if errors.Is(err, keystore.ErrPassword) && flag == "--tls-ca" && t.settings.CAPassword == "" {
 		return &failure.Failure{Op: flag, Err: &failure.UsageError{Reason: err.Error(), Hint: "--tls-ca-password gives the trust store a password of its own"}}
 	}
 	if err != nil {

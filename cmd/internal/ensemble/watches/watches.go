@@ -44,7 +44,7 @@ func (k Key) On(e target.Ensemble) Key {
 }
 
 // ErrInBackground is returned when a background job runs a command that needs the shell's own state.
-var ErrNotHere = &failure.UsageError{Reason: "this command needs the shell's own session and cannot run in the background", Hint: "leave out the &"}
+var ErrInBackground = &failure.UsageError{Reason: "this command needs the shell's own session and cannot run in the background", Hint: "leave out the &"}
 
 // Set holds the watches of one shell. Only the goroutine that runs the shell's commands calls its methods.
 type Set struct {
@@ -110,11 +110,11 @@ func (s *Set) Remove(match func(Key) bool) bool {
 		}
 	}
 	s.mu.Unlock()
-	end(chosen)
+	cancelAndWait(chosen)
 	return len(chosen) > 0
 }
 
-func end(all []*watch) {
+func cancelAndWait(all []*watch) {
 	for _, w := range all {
 		w.cancel()
 	}
@@ -132,7 +132,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 	}
 	if s == nil {
 		release()
-		return ErrNotHere
+		return ErrInBackground
 	}
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	detach := context.AfterFunc(ctx, cancel)
@@ -157,7 +157,7 @@ func (s *Set) Once(ctx context.Context, conn *ops.Conn, k Key, format string, re
 		}
 	}
 	s.mu.Unlock()
-	end(earlier)
+	cancelAndWait(earlier)
 	ended := s.add([]Key{k}, w)
 	go func() { // exits on the first event; cancellation also delivers one
 		defer ended()
@@ -200,14 +200,14 @@ func (s *Set) print(e ops.Event, format string) {
 }
 
 // UnlessMuted returns a writer that passes its bytes to out, unless the set is muted.
-func (s *Set) UnlessMuted(out io.Writer) io.Writer { return mutable{out, &s.Muted} }
+func (s *Set) UnlessMuted(out io.Writer) io.Writer { return muteWriter{out, &s.Muted} }
 
-type mutable struct {
+type muteWriter struct {
 	out   io.Writer
 	muted *atomic.Bool
 }
 
-func (m mutable) Write(b []byte) (int, error) {
+func (m muteWriter) Write(b []byte) (int, error) {
 	if m.muted.Load() {
 		return len(b), nil
 	}

@@ -28,10 +28,10 @@ var states = [...]string{"OK", "WARNING", "CRITICAL", "UNKNOWN"}
 
 // Nagios prints a plugin status line and returns code as a [failure.Exit] error. perfData is the performance
 // data, or "".
-func Nagios(out io.Writer, code int, text, figures string) error {
+func Nagios(out io.Writer, code int, text, perfData string) error {
 	text = Plain(text)
-	if figures != "" {
-		text += " | " + figures
+	if perfData != "" {
+		text += " | " + perfData
 	}
 	if _, err := fmt.Fprintf(out, "ZOOKEEPER %s - %s\n", states[code], text); err != nil {
 		return err

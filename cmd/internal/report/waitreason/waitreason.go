@@ -60,7 +60,7 @@ func NoWorker(conn *ops.Conn, pool string) Reason {
 }
 
 // maxHoldersListed limits the number of permit holders listed in a message.
-const holdersNamed = 10
+const maxHoldersListed = 10
 
 // PermitHolders returns a Reason that lists the current holders of a semaphore.
 func PermitHolders(conn *ops.Conn, semaphore string) Reason {
@@ -70,7 +70,7 @@ func PermitHolders(conn *ops.Conn, semaphore string) Reason {
 			return "", err
 		}
 		var names []string
-		for _, h := range holders[:min(len(holders), holdersNamed)] {
+		for _, h := range holders[:min(len(holders), maxHoldersListed)] {
 			names = append(names, fmt.Sprintf("%.100q", strings.TrimSpace(h.Who)))
 		}
 		if more := len(holders) - len(names); more > 0 {

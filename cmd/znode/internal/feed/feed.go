@@ -17,7 +17,7 @@ import (
 
 // gcThreshold is the number of unfinished events, about 14 MB, above which setUnfinished forces a garbage
 // collection. A command that has never succeeded has one unfinished event per znode.
-const manyUnfinished = 50_000
+const gcThreshold = 50_000
 
 // Feed delivers the events of one Watcher.
 type Feed struct {
@@ -35,9 +35,9 @@ type Feed struct {
 	// progress.
 	Save func(unfinished []watch.Event) error
 
-	minPause time.Duration // minimum time between calls to Save
-	nextSave time.Time
-	wake     chan struct{}
+	minSaveInterval time.Duration // minimum time between calls to Save
+	nextSave        time.Time
+	wake            chan struct{}
 
 	mu         sync.Mutex
 	unfinished []watch.Event
@@ -55,10 +55,10 @@ func SaveTo(w *watch.Watcher, write func(*watch.State) error) func([]watch.Event
 
 // Batches yields the changes. A batch counts as done when yield returns true.
 func (f *Feed) Batches(ctx context.Context) iter.Seq2[[]watch.Event, error] {
-	f.minPause, f.wake = time.Second, make(chan struct{}, 1)
+	f.minSaveInterval, f.wake = time.Second, make(chan struct{}, 1)
 	return func(yield func([]watch.Event, error) bool) {
-		isWhole, err := f.follow(ctx, yield)
-		if err = f.finish(isWhole, err); err != nil {
+		allDelivered, err := f.follow(ctx, yield)
+		if err = f.finish(allDelivered, err); err != nil {
 			yield(nil, err)
 		}
 	}
@@ -73,19 +73,19 @@ func (f *Feed) Run(ctx context.Context, opts react.Options) (code int, err error
 	if f.Save != nil {
 		opts.OnUnfinished = f.setUnfinished
 	}
-	isWhole := false
+	allDelivered := false
 	code, err = react.Run(ctx, func(yield func([]watch.Event, error) bool) {
 		var err error
-		if isWhole, err = f.follow(following, yield); err != nil {
+		if allDelivered, err = f.follow(following, yield); err != nil {
 			yield(nil, err)
 		}
 	}, opts)
-	return code, f.finish(isWhole, err) // checkpoint only now that the last command has exited
+	return code, f.finish(allDelivered, err) // checkpoint only now that the last command has exited
 }
 
 // finish writes the final checkpoint, unless a batch may have been only partly delivered.
-func (f *Feed) finish(isWhole bool, err error) error {
-	if !isWhole {
+func (f *Feed) finish(allDelivered bool, err error) error {
+	if !allDelivered {
 		return err
 	}
 	if failed := f.save(); failed != nil {
@@ -95,7 +95,7 @@ func (f *Feed) finish(isWhole bool, err error) error {
 }
 
 // follow yields batches. It reports whether every event received from the watcher was delivered.
-func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool) (isWhole bool, err error) {
+func (f *Feed) follow(ctx context.Context, yield func([]watch.Event, error) bool) (allDelivered bool, err error) {
 	if len(f.First) > 0 && !yield(f.First, nil) {
 		return false, nil
 	}
@@ -145,7 +145,7 @@ func (f *Feed) setUnfinished(events []watch.Event) {
 	f.unfinished, f.isDirty = events, true
 	f.mu.Unlock()
 	f.wakeUp()
-	if len(events) > manyUnfinished {
+	if len(events) > gcThreshold {
 		runtime.GC() // free the previous slice before the next is allocated
 	}
 }
@@ -168,6 +168,6 @@ func (f *Feed) save() error {
 	f.mu.Unlock()
 	began := time.Now()
 	err := f.Save(unfinished)
-	f.nextSave = time.Now().Add(max(f.minPause, 9*time.Since(began)))
+	f.nextSave = time.Now().Add(max(f.minSaveInterval, 9*time.Since(began)))
 	return err
 }

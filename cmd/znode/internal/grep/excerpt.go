@@ -6,8 +6,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// excerptSide is how many bytes of a long line are shown before and after a match.
-const excerptSide = 60
+// excerptContext is how many bytes of a long line are shown before and after a match.
+const excerptContext = 60
 
 // Excerpt returns a line with its matches highlighted. A long line is shortened to the text around the first
 // match.
@@ -22,10 +22,10 @@ func (m *Matcher) Excerpt(line Match) palette.Text {
 	if text.Spans == nil || m.opts.Line { // with -w or -x, matchesIn may find only a shorter alternative
 		text.Spans = []palette.Span{{From: line.at[0], To: line.at[1], Style: palette.Match}}
 	}
-	if len(line.Text) <= 3*excerptSide {
+	if len(line.Text) <= 3*excerptContext {
 		return text
 	}
-	from, to := max(0, line.at[0]-excerptSide), min(len(line.Text), min(line.at[1], line.at[0]+excerptSide)+excerptSide)
+	from, to := max(0, line.at[0]-excerptContext), min(len(line.Text), min(line.at[1], line.at[0]+excerptContext)+excerptContext)
 	for from > 0 && !utf8.RuneStart(line.Text[from]) {
 		from--
 	}

@@ -90,7 +90,7 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	case opts.Word:
 		m.bounded, err = regexp.Compile("(?:^|" + nonWord + ")" + source + "(?:$|" + nonWord + ")")
 	case !opts.Invert && opts.Syntax == Go:
-		m.spansLines = namesLineBreak(source)
+		m.spansLines = matchesNewline(source)
 	}
 	if opts.OnlyMatching && !strings.Contains(source, "*?") && !strings.Contains(source, "+?") {
 		re.Longest()

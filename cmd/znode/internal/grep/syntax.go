@@ -72,7 +72,7 @@ func basicToGo(elements []string, i int) string {
 
 // matchesNewline reports whether a valid Go regular expression explicitly matches across lines, using the s
 // flag, a class of all characters, or a newline escape. \s and [^x] alone stay within a line, as in grep(1).
-func namesLineBreak(text string) bool {
+func matchesNewline(text string) bool {
 	parsed, err := syntax.Parse(text, syntax.Perl)
 	if err == nil && crossesLines(parsed) {
 		return true

@@ -101,7 +101,7 @@ func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, er
 	return func(yield func(T, error) bool) {
 		var zero T
 		for result, err := first, firstErr; result == zero || yield(result, nil); result, err = apply() {
-			if !l.awaitTurn(err) {
+			if !l.awaitNextApply(err) {
 				yield(zero, context.Cause(l.ctx))
 				return
 			}
@@ -111,7 +111,7 @@ func Results[T comparable](l *Loop, first T, firstErr error, apply func() (T, er
 
 // awaitNextApply waits until the next apply is due. err is the error of the previous apply. It returns false
 // if the Loop has stopped.
-func (l *Loop) awaitTurn(err error) bool {
+func (l *Loop) awaitNextApply(err error) bool {
 	var retry <-chan time.Time
 	if err != nil && l.ctx.Err() == nil {
 		l.Notice(err.Error() + "; trying again")

@@ -93,7 +93,7 @@ func explainUnfinishedMove(from, to location.Side, err error) error {
 // expands ~/backup to an absolute path, which zooctl treats as a znode.
 func describe(s location.Side) string {
 	switch {
-	case s.Local() && isFolder(s):
+	case s.Local() && isDirectory(s):
 		return "the local folder " + s.Path
 	case s.Local():
 		return "the local file " + s.Path + ", as an export"
@@ -129,7 +129,7 @@ func copyToLocal(ctx context.Context, to location.Side, tree backup.Tree, opts b
 		return Copied{}, previewLocal(ctx, to, tree, opts.Overwrite, opts.Report)
 	}
 	var refreshed *Copied
-	if opts.Overwrite && isFolder(to) && hasEntries(to.Path) {
+	if opts.Overwrite && isDirectory(to) && hasEntries(to.Path) {
 		n, err := countRefresh(ctx, to, tree)
 		if err != nil {
 			return Copied{}, err

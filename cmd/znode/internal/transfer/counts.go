@@ -13,7 +13,7 @@ import (
 func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Copied, err error) {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, true)
 	if err != nil {
-		return n, folderFailure(to, tree, true, err)
+		return n, directoryFailure(to, tree, true, err)
 	}
 	for _, c := range changes {
 		if c.Action == "delete" && !folder.IsRecord(c.File) {
@@ -22,10 +22,10 @@ func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Co
 	}
 	before := make(map[string][2]uint64)
 	sums := func(z backup.Node) [2]uint64 {
-		if isOpen(z.ACL) {
+		if isUnrestricted(z.ACL) {
 			z.ACL = nil
 		}
-		return [2]uint64{sumOf("data", "", z.Data), sumOfACL("", z.ACL)}
+		return [2]uint64{hashContent("data", "", z.Data), hashACL("", z.ACL)}
 	}
 	stored, closeTree := openStored(to.Path)
 	defer closeTree()

@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// maxExports limits the attempts at a stable export.
-const maxExports = 3
+// maxExportAttempts limits the attempts at a stable export.
+const maxExportAttempts = 3
 
 // Exported is the result of an export to a file.
 type Exported struct {
@@ -30,7 +30,7 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 	_, isStream := localfile.Descriptor(name) // treat an inherited descriptor as a pipe, even if it is a regular file
 	e.Kept, err = localfile.ReplaceBackup(ctx, name, func(f *os.File) (complete bool, err error) {
 		opts.Chroot = localfile.IsRegular(f) && !isStream
-		e.Summary, err = repeatUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
+		e.Summary, err = retryUntilStable(f, opts.Stable && !isStream, func(w io.Writer) (backup.Summary, error) {
 			return backup.Export(ctx, conn, path, w, opts)
 		})
 		if failures, partial := errors.AsType[ops.Failures](err); partial {
@@ -45,12 +45,12 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 	return e, err
 }
 
-func repeatUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
-	for try := 1; ; try++ {
+func retryUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
+	for attempt := 1; ; attempt++ {
 		out := bufio.NewWriterSize(f, 64<<10)
 		s, err := export(out)
 		err = cmp.Or(out.Flush(), err)
-		if !wanted || s.Stable || err != nil || try == maxExports || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
+		if !wanted || s.Stable || err != nil || attempt == maxExportAttempts || !localfile.IsRegular(f) { // a pipe cannot be rewound for another attempt
 			return s, err
 		}
 		if _, err := f.Seek(0, io.SeekStart); err != nil {

@@ -16,13 +16,13 @@ func TestExportIsRepeatedUntilItIsStable(t *testing.T) {
 		f, err := os.Create(filepath.Join(t.TempDir(), "export"))
 		must(t, err)
 		n := 0
-		s, err := repeatUntilStable(f, true, func(w io.Writer) (backup.Summary, error) {
+		s, err := retryUntilStable(f, true, func(w io.Writer) (backup.Summary, error) {
 			_, err := io.WriteString(w, attempts[n])
 			n++
 			return backup.Summary{Stable: n > stableAt}, err
 		})
 		must(t, errors.Join(err, f.Close()))
-		if text, _ := os.ReadFile(f.Name()); string(text) != want || s.Stable != (stableAt < maxExports) {
+		if text, _ := os.ReadFile(f.Name()); string(text) != want || s.Stable != (stableAt < maxExportAttempts) {
 			t.Errorf("stable at %d: %q, %+v", stableAt, text, s)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 
 // isDirectory reports whether a local destination is written as an export directory. It is a file only if it
 // has the "@" prefix, has no trailing slash, and is not an existing directory.
-func isFolder(s location.Side) bool {
+func isDirectory(s location.Side) bool {
 	info, err := os.Stat(s.Path)
 	return !s.Marked || strings.HasSuffix(s.Path, "/") || (err == nil && info.IsDir())
 }
@@ -27,13 +27,13 @@ func isFolder(s location.Side) bool {
 func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrite bool) (written backup.Summary, err error) {
 	bar := s.Progress("written", 0)
 	defer bar.Stop()
-	if isFolder(s) {
+	if isDirectory(s) {
 		write := backup.WriteFolder
 		if overwrite {
 			write = backup.RefreshFolder
 		}
 		written, err = write(ctx, localfile.LinkTarget(s.Path), tree, bar.Show)
-		return written, folderFailure(s, tree, overwrite, err)
+		return written, directoryFailure(s, tree, overwrite, err)
 	}
 	if _, err := os.Stat(s.Path); err == nil && !overwrite {
 		return written, fileExists(s)

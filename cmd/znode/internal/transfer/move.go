@@ -61,12 +61,12 @@ func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions
 	bar.Stop()
 	if errors.Is(err, ops.ErrNoNode) && m.record.Copied && m.targetExists(ctx) { // an earlier run finished but lost its last reply
 		to.Notice("an earlier mv has moved all of " + from.Path)
-		return 0, m.end(nil)
+		return 0, m.finish(nil)
 	}
 	if err != nil {
 		return 0, localfile.NotWritten("the copy of "+from.Path, err)
 	}
-	if m.resumed = m.record.isOf(m.source); m.resumed {
+	if m.resumed = m.record.belongsTo(m.source); m.resumed {
 		m.earlier = *m.record
 	} else {
 		m.record.Copied, m.record.Sums = false, nil
@@ -80,7 +80,7 @@ func Move(ctx context.Context, from, to location.Side, opts backup.ImportOptions
 	if err == nil && opts.Report != nil {
 		err = reportDeletions(ctx, m.source, opts.Report)
 	}
-	return m.source.Len(), m.end(err)
+	return m.source.Len(), m.finish(err)
 }
 
 func (m *move) targetExists(ctx context.Context) bool {
@@ -103,7 +103,7 @@ func (m *move) begin(ctx context.Context, own []wire.ACL) error {
 	}
 	m.begun = true
 	if !m.resumed {
-		m.record.removeRest()
+		m.record.removeRecoveryFile()
 	}
 	m.record.Sums = slices.Clone(m.record.Sums) // m.earlier shares the slice
 	if err := m.record.add(ctx, m.source, own); err != nil {
@@ -122,14 +122,14 @@ func (m *move) markCopied() error {
 }
 
 // finish removes the move record after success. After a failure it tells the user how to resume.
-func (m *move) end(err error) error {
+func (m *move) finish(err error) error {
 	if err == nil && !m.opts.DryRun {
 		_ = m.record.remove() // a leftover record cannot match another subtree
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.begun || (ok && bad.Hint == moveElsewhere) {
 		return err
 	}
-	if m.record.lost {
+	if m.record.saveFailed {
 		m.to.Notice("no record of the move could be written under XDG_STATE_HOME or HOME, so repeating the command finishes the move only if the source has not changed")
 	}
 	hint := finishMove.With(moveArguments(m.from, m.to, m.opts))

@@ -41,8 +41,8 @@ func (m *move) store(ctx context.Context) error {
 				return err
 			}
 		}
-		if overwrite && isFolder(m.to) { // a file needs no backup, since it is replaced atomically
-			if err := m.keepRest(ctx, tree); err != nil {
+		if overwrite && isDirectory(m.to) { // a file needs no backup, since it is replaced atomically
+			if err := m.saveRecoveryFile(ctx, tree); err != nil {
 				return err
 			}
 		}
@@ -57,7 +57,7 @@ func (m *move) store(ctx context.Context) error {
 	}
 	switch {
 	case err == nil:
-		m.record.removeRest()
+		m.record.removeRecoveryFile()
 		return m.markCopied()
 	case !m.resumed && ctx.Err() == nil: // nothing has changed, and retrying would fail again
 		m.begun = false
@@ -68,13 +68,13 @@ func (m *move) store(ctx context.Context) error {
 
 // saveRecoveryFile saves the intended contents of an export directory before it is rewritten, because an
 // interrupted rewrite leaves the directory unreadable.
-func (m *move) keepRest(ctx context.Context, tree backup.Tree) error {
-	err := atomicfile.Replace(m.record.restFile(), func(f *os.File) error {
+func (m *move) saveRecoveryFile(ctx context.Context, tree backup.Tree) error {
+	err := atomicfile.Replace(m.record.recoveryFile(), func(f *os.File) error {
 		out := bufio.NewWriterSize(f, 64<<10)
 		_, err := backup.Write(ctx, tree, out, backup.Format{}, nil)
 		return errors.Join(err, out.Flush())
 	})
-	return localfile.NotWritten(m.record.restFile(), err)
+	return localfile.NotWritten(m.record.recoveryFile(), err)
 }
 
 // withLocalCopy calls write with the tree that the destination must contain, unless it already does. When
@@ -85,15 +85,15 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 	}
 	if m.resumed && !followsSource(m.to.Path) {
 		earlier, closeTree := openStored(m.to.Path)
-		if earlier == nil && isFolder(m.to) {
-			earlier, closeTree = openStored(m.record.restFile())
+		if earlier == nil && isDirectory(m.to) {
+			earlier, closeTree = openStored(m.record.recoveryFile())
 		}
 		defer closeTree()
 		switch {
-		case earlier == nil && !m.record.Copied && isFolder(m.to): // the first copy was interrupted
+		case earlier == nil && !m.record.Copied && isDirectory(m.to): // the first copy was interrupted
 			return write(m.source, true)
 		case earlier != nil && earlier.Root() == m.source.Root():
-			return write(m.source.Onto(earlier, m.checkOwn), true)
+			return write(m.source.Onto(earlier, m.checkUnedited), true)
 		}
 	}
 	err := write(m.source, false)
@@ -104,7 +104,7 @@ func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, o
 }
 
 // checkUnedited returns an error if a znode in the local copy was edited after an earlier run wrote it.
-func (m *move) checkOwn(n backup.Node) error {
+func (m *move) checkUnedited(n backup.Node) error {
 	if m.earlier.hasWritten(m.source.Root(), n) {
 		return nil
 	}

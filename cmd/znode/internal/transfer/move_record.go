@@ -22,7 +22,7 @@ import (
 )
 
 // maxRecordAge is how long the record of an unfinished move is kept.
-const recordAge = 30 * 24 * time.Hour
+const maxRecordAge = 30 * 24 * time.Hour
 
 // moveRecord is the on-disk checkpoint of a multi-step move. A resumed move uses it to distinguish its own
 // stale copies, which it may replace, from data that other clients wrote at the destination.
@@ -31,9 +31,9 @@ type moveRecord struct {
 	Copied       bool     // the copy was completed, so some znodes may now exist only at the destination
 	Sums         []uint64 // sorted hashes of every value and ACL that the move intended to write
 
-	file   string // "" if there is no state directory
-	exists bool
-	lost   bool // the record could not be saved
+	file       string // "" if there is no state directory
+	exists     bool
+	saveFailed bool // the record could not be saved
 }
 
 // loadRecord loads the record of a move, or returns an empty record if there is none.
@@ -41,7 +41,7 @@ func loadRecord(from, to location.Side) *moveRecord {
 	if from.StateDir == "" {
 		return &moveRecord{}
 	}
-	name := sha256.Sum256([]byte(placeOf(from) + "\n" + placeOf(to)))
+	name := sha256.Sum256([]byte(locationKey(from) + "\n" + locationKey(to)))
 	file := filepath.Join(from.StateDir, "moves", fmt.Sprintf("%x", name[:16]))
 	r := &moveRecord{file: file, exists: true}
 	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, r) != nil {
@@ -51,7 +51,7 @@ func loadRecord(from, to location.Side) *moveRecord {
 }
 
 // locationKey identifies a location independently of the working directory and context name.
-func placeOf(s location.Side) string {
+func locationKey(s location.Side) string {
 	if !s.Znode {
 		name, _ := filepath.Abs(s.Path) // without a working directory, the move fails
 		return "@" + name
@@ -65,10 +65,10 @@ func placeOf(s location.Side) string {
 
 // recoveryFile returns the name of the file that holds an export directory's contents while the directory is
 // rewritten.
-func (r *moveRecord) restFile() string { return r.file + ".jsonl" }
+func (r *moveRecord) recoveryFile() string { return r.file + ".jsonl" }
 
 // belongsTo reports whether the record is for this subtree rather than an earlier subtree at the same path.
-func (r *moveRecord) isOf(source *backup.Move) bool {
+func (r *moveRecord) belongsTo(source *backup.Move) bool {
 	root := source.RootStat()
 	return r.exists && r.Czxid == root.Czxid && r.Ctime == root.Ctime
 }
@@ -83,9 +83,9 @@ func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.AC
 			return err
 		}
 		below := strings.TrimPrefix(n.Path, source.Root())
-		r.Sums = append(r.Sums, sumOf("data", below, n.Data))
-		if !isOpen(n.ACL) {
-			r.Sums = append(r.Sums, sumOfACL(below, n.ACL), sumOfACL(below, backup.Temporary(own, n.ACL)))
+		r.Sums = append(r.Sums, hashContent("data", below, n.Data))
+		if !isUnrestricted(n.ACL) {
+			r.Sums = append(r.Sums, hashACL(below, n.ACL), hashACL(below, backup.Temporary(own, n.ACL)))
 		}
 	}
 	slices.Sort(r.Sums)
@@ -101,29 +101,29 @@ func (r *moveRecord) hasWritten(root string, n backup.Node) bool {
 		_, found := slices.BinarySearch(r.Sums, sum)
 		return found
 	}
-	return has(sumOf("data", below, n.Data)) && (isOpen(n.ACL) || has(sumOfACL(below, n.ACL)))
+	return has(hashContent("data", below, n.Data)) && (isUnrestricted(n.ACL) || has(hashACL(below, n.ACL)))
 }
 
-func isOpen(acl []wire.ACL) bool { return acl == nil || backup.SameACL(acl, wire.WorldACL()) }
+func isUnrestricted(acl []wire.ACL) bool { return acl == nil || backup.SameACL(acl, wire.WorldACL()) }
 
-func sumOf(kind, below string, content []byte) uint64 {
+func hashContent(kind, below string, content []byte) uint64 {
 	sum := sha256.Sum256(slices.Concat([]byte(kind+below+"\x00"), content))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-func sumOfACL(below string, acl []wire.ACL) uint64 {
+func hashACL(below string, acl []wire.ACL) uint64 {
 	var entries []string
 	for _, e := range acl {
 		entries = append(entries, ops.FormatACL(e))
 	}
 	slices.Sort(entries)
-	return sumOf("acl", below, []byte(strings.Join(entries, "\n")))
+	return hashContent("acl", below, []byte(strings.Join(entries, "\n")))
 }
 
 // save writes the record and deletes expired records. If writing fails, it removes the old record: a move can
 // continue without a record, but a stale one could make the next run delete moved znodes.
 func (r *moveRecord) save() error {
-	if r.lost = r.file == ""; r.lost {
+	if r.saveFailed = r.file == ""; r.saveFailed {
 		return nil
 	}
 	dir := filepath.Dir(r.file)
@@ -131,13 +131,13 @@ func (r *moveRecord) save() error {
 	if err = errors.Join(err, os.MkdirAll(dir, 0o700)); err == nil {
 		err = atomicfile.Write(r.file, text)
 	}
-	if r.lost = err != nil; r.lost {
+	if r.saveFailed = err != nil; r.saveFailed {
 		return r.remove()
 	}
 	r.exists = true
 	others, _ := os.ReadDir(dir) // cleanup is best effort
 	for _, e := range others {
-		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > recordAge {
+		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > maxRecordAge {
 			_ = os.Remove(filepath.Join(dir, e.Name()))
 		}
 	}
@@ -152,13 +152,13 @@ func (r *moveRecord) remove() error {
 	if err := os.Remove(r.file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	r.removeRest()
+	r.removeRecoveryFile()
 	r.exists = false
 	return nil
 }
 
-func (r *moveRecord) removeRest() {
+func (r *moveRecord) removeRecoveryFile() {
 	if r.file != "" {
-		_ = os.Remove(r.restFile()) // the file usually does not exist
+		_ = os.Remove(r.recoveryFile()) // the file usually does not exist
 	}
 }

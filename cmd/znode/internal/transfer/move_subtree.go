@@ -33,7 +33,7 @@ func (m *move) toSubtree(ctx context.Context) error {
 	}
 	makePlan := m.planFirst
 	if m.resumed {
-		makePlan = m.planRest
+		makePlan = m.planResume
 	}
 	plan, err := makePlan(ctx, target)
 	if err == nil {
@@ -51,16 +51,16 @@ func (m *move) toSubtree(ctx context.Context) error {
 // planFirst plans a new move. It fails rather than overwrite znodes or merge the source with unrelated
 // children at the destination.
 func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
-	stranger, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
+	unrelatedChild, shared, err := compareChildren(ctx, target, m.to.Path, m.source)
 	if err != nil {
 		return nil, err
 	}
 	plan, err := planSubtree(ctx, m.to, m.source, m.opts)
 	bad, differs := errors.AsType[*backup.DiffersError](err)
-	if stranger == "" && differs {
+	if unrelatedChild == "" && differs {
 		return nil, m.to.Fail(m.to.Path, differsFromSource(bad), mergeFirst.With(m.from.Arg, m.to.Arg))
 	}
-	if stranger == "" || (err != nil && !differs) || (err == nil && m.looksInterrupted(plan)) {
+	if unrelatedChild == "" || (err != nil && !differs) || (err == nil && m.looksInterrupted(plan)) {
 		return plan, err
 	}
 	var hint string
@@ -70,7 +70,7 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	case m.hasHadChildren():
 		hint = mergeFirst.With(m.from.Arg, m.to.Arg)
 	}
-	err = errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO must be the new path of the znode, not its parent", stranger)
+	err = errtext.New(ops.ErrNodeExists, "it has other children, such as %s, and TO must be the new path of the znode, not its parent", unrelatedChild)
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
@@ -107,7 +107,7 @@ func compareChildren(ctx context.Context, conn *ops.Conn, path string, source ba
 }
 
 // resumePlan is a plan that finishes an interrupted move.
-type rest struct {
+type resumePlan struct {
 	plan       *mutation.Plan
 	steps      []backup.Step // only Action and Path are set
 	deleted    []string
@@ -120,11 +120,11 @@ type rest struct {
 // Source znodes are deleted only after the copy is complete. Before that point, a znode missing from the
 // source was deleted by another client, so its copy is pruned too. After it, the destination may hold the
 // only copy. When in doubt, planResume prunes nothing.
-func (m *move) planRest(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
+func (m *move) planResume(ctx context.Context, target *ops.Conn) (*mutation.Plan, error) {
 	prune := !m.record.Copied
-	r, err := m.compareRest(ctx, prune)
+	r, err := m.compareForResume(ctx, prune)
 	if prune && (err != nil || r.plan.Unread() != nil || (len(r.deleted) > 0 && !(r.incomplete && m.hasWrittenAll(ctx, target, r.deleted)))) {
-		r, err = m.compareRest(ctx, false)
+		r, err = m.compareForResume(ctx, false)
 	}
 	switch {
 	case err != nil:
@@ -142,7 +142,7 @@ func (m *move) planRest(ctx context.Context, target *ops.Conn) (*mutation.Plan, 
 	return r.plan, nil
 }
 
-func (m *move) compareRest(ctx context.Context, prune bool) (r rest, err error) {
+func (m *move) compareForResume(ctx context.Context, prune bool) (r resumePlan, err error) {
 	opts := m.opts
 	opts.Overwrite, opts.Prune = true, prune
 	opts.Report = func(s backup.Step) {

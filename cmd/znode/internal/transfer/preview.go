@@ -24,8 +24,8 @@ import (
 // previewLocal is the dry run of writeLocal. It reports the destination as @NAME, followed by the files that
 // would change in an existing export directory.
 func previewLocal(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
-	if isFolder(to) {
-		return previewFolder(ctx, to, tree, overwrite, report)
+	if isDirectory(to) {
+		return previewDirectory(ctx, to, tree, overwrite, report)
 	}
 	_, err := os.Stat(to.Path)
 	switch {
@@ -39,14 +39,14 @@ func previewLocal(ctx context.Context, to location.Side, tree backup.Tree, overw
 	if _, err := writeExport(ctx, to, tree, next, nil); err != nil {
 		return err
 	}
-	if !bytes.Equal(next.Sum(nil), sumOfFile(to.Path)) {
+	if !bytes.Equal(next.Sum(nil), hashFile(to.Path)) {
 		report(backup.Step{Action: backup.Change, Path: "@" + to.Path})
 	}
 	return nil
 }
 
-// sumOfFile returns the SHA-256 of a regular file, or nil.
-func sumOfFile(name string) []byte {
+// hashFile returns the SHA-256 of a regular file, or nil.
+func hashFile(name string) []byte {
 	if !hasContent(name) {
 		return nil
 	}
@@ -62,10 +62,10 @@ func sumOfFile(name string) []byte {
 	return sum.Sum(nil)
 }
 
-func previewFolder(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
+func previewDirectory(ctx context.Context, to location.Side, tree backup.Tree, overwrite bool, report func(backup.Step)) error {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, overwrite)
 	if err != nil || len(changes) == 0 {
-		return folderFailure(to, tree, overwrite, err)
+		return directoryFailure(to, tree, overwrite, err)
 	}
 	name := "@" + strings.TrimSuffix(to.Path, "/") + "/"
 	if slices.Contains(changes, folder.Change{Action: "create", File: folder.Owner}) {
@@ -83,7 +83,7 @@ func previewFolder(ctx context.Context, to location.Side, tree backup.Tree, over
 }
 
 // directoryFailure explains why an export directory was not written. It returns nil if err is nil.
-func folderFailure(s location.Side, tree backup.Tree, overwrite bool, err error) error {
+func directoryFailure(s location.Side, tree backup.Tree, overwrite bool, err error) error {
 	if errors.Is(err, folder.ErrExists) && !overwrite && storedRoot(s.Path) == tree.Root() {
 		return s.FailWithoutFlag("", err, "overwrite", "makes it like the source, and deletes other files; --dry-run lists them")
 	}

@@ -67,7 +67,7 @@ func hasContent(name string) bool {
 
 // countGaps counts the znodes of a tree that were unreadable, and those with a hidden password hash in their
 // ACL.
-func gapsOf(ctx context.Context, tree backup.Tree) (denied, hidden int, err error) {
+func countGaps(ctx context.Context, tree backup.Tree) (denied, hidden int, err error) {
 	for n, err := range tree.Nodes(ctx) {
 		if err != nil {
 			return 0, 0, err
@@ -89,7 +89,7 @@ func hasAllHashes(ctx context.Context, name string) bool {
 	if tree == nil {
 		return false
 	}
-	_, hidden, err := gapsOf(ctx, tree)
+	_, hidden, err := countGaps(ctx, tree)
 	return err == nil && hidden == 0
 }
 
@@ -109,7 +109,7 @@ func checkReplacement(ctx context.Context, to location.Side, tree backup.Tree, d
 		to.Notice(diverged.Error())
 		return to.Fail(to.Path, errtext.New(failure.ErrInput, "it is not replaced, because the source does not match its digests"), "name a new file")
 	}
-	switch denied, hidden, err := gapsOf(ctx, tree); {
+	switch denied, hidden, err := countGaps(ctx, tree); {
 	case err != nil:
 		return err
 	case denied > 0:

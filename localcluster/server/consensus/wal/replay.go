@@ -7,7 +7,7 @@ import (
 )
 
 // replay reads the segments, oldest first, and leaves the last one open.
-func (l *Log) replay(names []string, give func([]byte) error) error {
+func (l *Log) replay(names []string, fn func([]byte) error) error {
 	for i, name := range names {
 		seg, err := os.ReadFile(name) // the size of a segment is limited
 		if err != nil {
@@ -16,7 +16,7 @@ func (l *Log) replay(names []string, give func([]byte) error) error {
 		if err := l.checkSuccession(name, seg); err != nil {
 			return err
 		}
-		end, err := l.records(name, seg, give)
+		end, err := l.replayRecords(name, seg, fn)
 		if err != nil {
 			return err
 		}
@@ -29,7 +29,7 @@ func (l *Log) replay(names []string, give func([]byte) error) error {
 
 // checkSuccession checks that a segment follows the previous one.
 func (l *Log) checkSuccession(name string, seg []byte) error {
-	salt, number, first, ok := header(seg)
+	salt, number, first, ok := parseHeader(seg)
 	if !ok {
 		return &DamagedError{name, 0, "the segment has no valid header"}
 	}
@@ -54,29 +54,29 @@ func (l *Log) checkSuccession(name string, seg []byte) error {
 }
 
 // replayRecords calls fn for each record in a segment, and returns the offset after the last intact record.
-func (l *Log) records(name string, seg []byte, give func([]byte) error) (int64, error) {
+func (l *Log) replayRecords(name string, seg []byte, fn func([]byte) error) (int64, error) {
 	last := &l.segments[len(l.segments)-1]
-	for l.offset = headerLen; ; l.next++ {
-		data, number, tag, ok := record(seg, l.offset, l.salt, l.next)
+	for l.offset = segmentHeaderLen; ; l.next++ {
+		data, number, tag, ok := parseRecord(seg, l.offset, l.salt, l.next)
 		if !ok || number != l.next {
 			break
 		}
-		if err := give(data); err != nil {
+		if err := fn(data); err != nil {
 			return 0, &DamagedError{name, l.offset, err.Error()}
 		}
 		last.tag = max(last.tag, tag)
 		l.offset += recordLen(len(data))
 	}
 	if l.next == last.first {
-		return 0, &DamagedError{name, headerLen, "the first record is not intact"}
+		return 0, &DamagedError{name, segmentHeaderLen, "the first record is not intact"}
 	}
 	if isZero(seg[min(l.offset, int64(len(seg))):]) {
 		return l.offset, nil
 	}
 	// Distinguish a torn write from corruption. An intact record further on proves that the damaged record
 	// had already been synced.
-	for at := l.offset; at+headLen <= int64(len(seg)); at += 8 {
-		if _, number, _, ok := record(seg, at, l.salt, l.next); ok {
+	for at := l.offset; at+recordHeaderLen <= int64(len(seg)); at += 8 {
+		if _, number, _, ok := parseRecord(seg, at, l.salt, l.next); ok {
 			return 0, &DamagedError{name, l.offset, fmt.Sprintf("record %d is not intact, and record %d follows at offset %d", l.next, number, at)}
 		}
 	}
@@ -101,7 +101,7 @@ func (l *Log) resume(name string, seg []byte, end int64) error {
 	if err := f.Truncate(end); err != nil {
 		return err
 	}
-	if err := reserve(f, max(l.opt.SegmentBytes, end)); err != nil {
+	if err := preallocate(f, max(l.opt.SegmentBytes, end)); err != nil {
 		return err
 	}
 	return f.Sync()

@@ -17,8 +17,8 @@ func datasync(f *os.File) error {
 	}
 }
 
-// reserve allocates size bytes for f on disk. They read as zero.
-func reserve(f *os.File, size int64) error {
+// preallocate allocates size bytes for f on disk. They read as zero.
+func preallocate(f *os.File, size int64) error {
 	for {
 		err := unix.Fallocate(int(f.Fd()), 0, 0, size)
 		switch {

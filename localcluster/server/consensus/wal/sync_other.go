@@ -7,5 +7,5 @@ import "os"
 // datasync flushes f to disk.
 func datasync(f *os.File) error { return f.Sync() }
 
-// reserve gives f a length of size bytes, which read as zero.
-func reserve(f *os.File, size int64) error { return f.Truncate(size) }
+// preallocate gives f a length of size bytes, which read as zero.
+func preallocate(f *os.File, size int64) error { return f.Truncate(size) }

@@ -102,7 +102,7 @@ func (l *Log) create() error {
 		return err
 	}
 	l.salt, l.next = binary.LittleEndian.Uint64(b[:]), 1
-	return l.cut()
+	return l.startSegment()
 }
 
 // Append writes data, which must not be empty, after the last record, and returns when it is on disk.
@@ -112,7 +112,7 @@ func (l *Log) Append(data []byte, tag uint64) error {
 		return l.err
 	}
 	if l.offset+recordLen(len(data)) > l.opt.SegmentBytes && l.next > l.segments[len(l.segments)-1].first+1 {
-		if l.err = l.cut(); l.err != nil {
+		if l.err = l.startSegment(); l.err != nil {
 			return l.err
 		}
 	}
@@ -135,7 +135,7 @@ func (l *Log) write(data []byte, tag uint64) error {
 	if _, err := l.file.WriteAt(l.buf, l.offset); err != nil {
 		return err
 	}
-	if cap(l.buf) > keepBuffer {
+	if cap(l.buf) > maxReusedBuffer {
 		l.buf = nil
 	}
 	l.offset += recordLen(len(data))
@@ -147,7 +147,7 @@ func (l *Log) write(data []byte, tag uint64) error {
 
 // startSegment starts a new segment. The file is renamed into place only after its header and first record
 // are on disk, so every visible segment is valid.
-func (l *Log) cut() error {
+func (l *Log) startSegment() error {
 	number := uint64(1)
 	if n := len(l.segments); n > 0 {
 		number = l.segments[n-1].number + 1
@@ -161,8 +161,8 @@ func (l *Log) cut() error {
 			return errors.Join(err, f.Close())
 		}
 	}
-	l.file, l.offset = f, headerLen
-	if err := reserve(f, l.opt.SegmentBytes); err != nil {
+	l.file, l.offset = f, segmentHeaderLen
+	if err := preallocate(f, l.opt.SegmentBytes); err != nil {
 		return err
 	}
 	if _, err := f.WriteAt(appendHeader(nil, l.salt, number, l.next), 0); err != nil {
@@ -196,7 +196,7 @@ func (l *Log) cut() error {
 // DropBefore deletes the segments in which all records have a lower tag. It never deletes the last segment.
 func (l *Log) DropBefore(tag uint64) error {
 	for len(l.segments) > 1 && l.segments[0].tag < tag {
-		if err := atomicfile.WhenClosed(func() error { return os.Remove(l.name(l.segments[0].number)) }); err != nil {
+		if err := atomicfile.RetryIfInUse(func() error { return os.Remove(l.name(l.segments[0].number)) }); err != nil {
 			return err
 		}
 		l.segments = l.segments[1:]

@@ -32,7 +32,7 @@ func Keeper(multiRead bool) Rules {
 		Request: func(r Request) Fate {
 			switch value, isOwn := own[r.Path]; {
 			case r.Op == wire.OpMultiRead && multiRead:
-				return Fate{Rewrite: func(body []byte) []byte { return bareErrors(body, r.Ops[0].Op) }}
+				return Fate{Rewrite: func(body []byte) []byte { return toKeeperErrors(body, r.Ops[0].Op) }}
 			case !r.IsOld(), r.Op == wire.OpSetWatches, r.Op == wire.OpSASL:
 				return Fate{Cut: true}
 			case r.Op == wire.OpCloseSession:
@@ -62,7 +62,7 @@ var keeperWords = map[string]string{
 
 // toKeeperErrors rewrites the failed reads in a multiRead reply to ClickHouse Keeper's format, which has the
 // original opcode and no body.
-func bareErrors(body []byte, op wire.Op) []byte {
+func toKeeperErrors(body []byte, op wire.Op) []byte {
 	for _, code := range []wire.Code{wire.CodeNoNode, wire.CodeNoAuth} {
 		apache := wire.AppendInt32(wire.AppendMultiHeader(nil, wire.OpError, false, code), int32(code))
 		body = bytes.ReplaceAll(body, apache, wire.AppendMultiHeader(nil, op, false, code))

@@ -140,10 +140,10 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
 	if p.rules.Request != nil {
 		fate = p.rules.Request(r)
 	}
-	return fate.ofRequest(), &pending{fate, c.replied}
+	return fate.toRelayFate(), &pending{fate, c.replied}
 }
 
-func (f Fate) ofRequest() relay.Fate {
+func (f Fate) toRelayFate() relay.Fate {
 	switch {
 	case f.Cut:
 		return relay.Fate{Action: relay.Cut}
@@ -194,7 +194,7 @@ func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
 	if request.CutReply {
 		return relay.Cut
 	}
-	if request.Rewrite != nil && request.ofRequest().Answer == nil {
+	if request.Rewrite != nil && request.toRelayFate().Answer == nil {
 		r.SetBody(request.Rewrite(r.Body))
 	}
 	return relay.Pass

@@ -17,9 +17,9 @@ type Leftovers int
 
 // The choices, in the order of runner.Survivors.
 const (
-	NameDaemons Leftovers = iota
+	ReportDaemons Leftovers = iota
 	WaitForAll
-	EndDaemons
+	TerminateDaemons
 	LeaveAll
 )
 
@@ -60,16 +60,16 @@ type Notice int
 
 // The notices.
 const (
-	LeaseRanOut     Notice = iota + 1 // the job is being terminated because the lease was not renewed
-	Interrupted                       // SIGHUP terminated the command instead of reloading it
-	KilledOnRequest                   // a second signal asked to kill the job
-	EndingLeftovers                   // processes that outlived the command are being terminated
-	Waiting                           // processes that outlived the command are awaited without a timeout
+	LeaseExpired         Notice = iota + 1 // the job is being terminated because the lease was not renewed
+	Interrupted                            // SIGHUP terminated the command instead of reloading it
+	KilledOnRequest                        // a second signal asked to kill the job
+	TerminatingLeftovers                   // processes that outlived the command are being terminated
+	Waiting                                // processes that outlived the command are awaited without a timeout
 	DaemonsLiveOn
 )
 
 // Remaining describes the processes that still run after the main process has exited.
-type Left struct {
+type Remaining struct {
 	Group bool // some in the command's group
 	Any   bool
 }
@@ -98,12 +98,12 @@ type Machine struct {
 	Rules
 	Lease Lease
 
-	stage      stage
-	due        time.Duration
-	mustEnd    Target // processes that must exit; Everyone unless the command exits on its own
-	byItself   bool   // the command exited on its own, so rule 4 applies
-	firstEnded bool
-	ranOut     bool
+	stage          stage
+	due            time.Duration
+	mustEnd        Target // processes that must exit; Everyone unless the command exits on its own
+	exitedOnItsOwn bool   // the command exited on its own, so rule 4 applies
+	mainExited     bool
+	leaseExpired   bool
 
 	request   syscall.Signal                   // the termination signal received; SIGTERM takes precedence
 	forwarded map[syscall.Signal]time.Duration // when each was last passed on
@@ -118,16 +118,16 @@ func New(rules Rules, lease Lease) *Machine {
 }
 
 // IsTermination reports whether s asks a program to exit.
-func AsksToEnd(s syscall.Signal) bool {
+func IsTermination(s syscall.Signal) bool {
 	return s == syscall.SIGINT || s == syscall.SIGTERM || s == syscall.SIGHUP || s == syscall.SIGQUIT
 }
 
 // Terminate sends SIGTERM to the whole job and schedules SIGKILL (rule 2 in the package comment).
-func (m *Machine) End(now time.Duration) {
+func (m *Machine) Terminate(now time.Duration) {
 	if m.stage >= terminating && m.mustEnd == Everyone {
 		return
 	}
-	m.mustEnd, m.byItself = Everyone, false
+	m.mustEnd, m.exitedOnItsOwn = Everyone, false
 	m.terminate(now + m.Grace)
 }
 
@@ -138,18 +138,18 @@ func (m *Machine) terminate(killAt time.Duration) {
 
 // OuterJobTerminating sends SIGTERM because this job is nested in another job that is being terminated. The
 // outer job's supervisor enforces the grace period.
-func (m *Machine) EnclosingJobEnds() {
+func (m *Machine) OuterJobTerminating() {
 	m.request = syscall.SIGTERM
 	m.step.Sends = append(m.step.Sends, Send{Signal: syscall.SIGTERM, To: Everyone, Final: true})
 }
 
 // Signal handles a signal forwarded by the lease holder (rule 3 in the package comment).
 func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
-	if !AsksToEnd(s) {
+	if !IsTermination(s) {
 		m.send(s, targetOf(s))
 		return
 	}
-	if m.forwardedWithin(now, s, leasetime.SameRequest) {
+	if m.forwardedWithin(now, s, leasetime.DuplicateSignalWindow) {
 		return
 	}
 	m.forwarded[s] = now
@@ -158,11 +158,11 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 		m.stopAsked = now
 	}
 	switch {
-	case stops && now-m.stopAsked >= leasetime.SameRequest:
+	case stops && now-m.stopAsked >= leasetime.DuplicateSignalWindow:
 		m.notice(KilledOnRequest)
 		m.stage, m.mustEnd = killing, Everyone
-	case m.firstEnded, m.stage >= terminating && s == syscall.SIGTERM:
-		m.End(now)
+	case m.mainExited, m.stage >= terminating && s == syscall.SIGTERM:
+		m.Terminate(now)
 	default:
 		m.send(s, targetOf(s))
 		if s != syscall.SIGHUP && m.request != syscall.SIGTERM {
@@ -174,7 +174,7 @@ func (m *Machine) Signal(now time.Duration, s syscall.Signal) {
 // targetOf returns the recipients of s. Daemons are spared signals meant only for the command, because a
 // reload signal would kill them.
 func targetOf(s syscall.Signal) Target {
-	if s == syscall.SIGHUP || (!AsksToEnd(s) && s != syscall.SIGSTOP && s != syscall.SIGCONT) {
+	if s == syscall.SIGHUP || (!IsTermination(s) && s != syscall.SIGSTOP && s != syscall.SIGCONT) {
 		return Group
 	}
 	return Everyone
@@ -186,8 +186,8 @@ func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time
 }
 
 // MainExited handles the exit of the main process. diedOf is the signal that killed it, or 0.
-func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
-	m.firstEnded = true
+func (m *Machine) MainExited(now time.Duration, diedOf syscall.Signal) {
+	m.mainExited = true
 	if m.request == 0 && (diedOf == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadTime)) {
 		m.request = syscall.SIGHUP
 		m.notice(Interrupted)
@@ -208,7 +208,7 @@ func (m *Machine) FirstEnded(now time.Duration, diedOf syscall.Signal) {
 }
 
 // HasMainExited reports whether MainExited was called.
-func (m *Machine) HasFirstEnded() bool { return m.firstEnded }
+func (m *Machine) HasMainExited() bool { return m.mainExited }
 
 // terminateUnreached sends SIGTERM to the processes that did not receive the termination signal or that
 // ignore it. The others may be cleaning up and are spared.
@@ -224,22 +224,22 @@ func (m *Machine) terminateUnreached() {
 }
 
 func (m *Machine) applyLeftovers(now time.Duration) {
-	m.byItself = true
+	m.exitedOnItsOwn = true
 	switch m.Leftovers {
 	case LeaveAll:
 		m.mustEnd = Nobody
 	case WaitForAll:
 		m.notice(Waiting)
-	case NameDaemons:
+	case ReportDaemons:
 		m.mustEnd = Group
 		fallthrough
-	case EndDaemons:
+	case TerminateDaemons:
 		m.stage, m.due = finishing, now+m.LeftoverGrace
 	}
 }
 
 // Step returns the actions that are due. left is used only after MainExited.
-func (m *Machine) Step(now time.Duration, left Left) Step {
+func (m *Machine) Step(now time.Duration, left Remaining) Step {
 	if m.isOver(left) {
 		m.step.Sends, m.step.Over = nil, true
 		if left.Any && m.mustEnd == Group {
@@ -249,36 +249,36 @@ func (m *Machine) Step(now time.Duration, left Left) Step {
 		m.applyLease(now)
 		m.advance(now, left)
 		m.step.Next = m.nextTime()
-		m.step.Polls = m.firstEnded || m.stage == killing
+		m.step.Polls = m.mainExited || m.stage == killing
 	}
 	step := m.step
 	m.step = Step{}
 	return step
 }
 
-func (m *Machine) isOver(left Left) bool {
-	return m.firstEnded && (m.mustEnd == Nobody || (m.mustEnd == Group && !left.Group) || !left.Any)
+func (m *Machine) isOver(left Remaining) bool {
+	return m.mainExited && (m.mustEnd == Nobody || (m.mustEnd == Group && !left.Group) || !left.Any)
 }
 
 func (m *Machine) applyLease(now time.Duration) {
 	killDue := m.Lease.Kill > 0 && now >= m.Lease.Kill
 	termDue := m.Lease.Term > 0 && now >= m.Lease.Term
-	if (killDue || termDue) && !m.ranOut {
-		m.ranOut = true
-		m.notice(LeaseRanOut)
-		m.End(now)
+	if (killDue || termDue) && !m.leaseExpired {
+		m.leaseExpired = true
+		m.notice(LeaseExpired)
+		m.Terminate(now)
 	}
 	if killDue {
 		m.stage = killing
 	}
 }
 
-func (m *Machine) advance(now time.Duration, left Left) {
-	onlyDaemons := m.byItself && !left.Group // daemons are not expected to finish on their own
+func (m *Machine) advance(now time.Duration, left Remaining) {
+	onlyDaemons := m.exitedOnItsOwn && !left.Group // daemons are not expected to finish on their own
 	switch {
 	case m.stage == finishing && (now >= m.due || onlyDaemons):
-		m.notice(EndingLeftovers)
-		if m.byItself {
+		m.notice(TerminatingLeftovers)
+		if m.exitedOnItsOwn {
 			m.terminate(now + m.LeftoverGrace)
 		} else {
 			m.terminate(now + m.Grace)
@@ -296,7 +296,7 @@ func (m *Machine) nextTime() (next time.Duration) {
 		return 0
 	}
 	times := []time.Duration{m.due, m.Lease.Kill}
-	if !m.ranOut {
+	if !m.leaseExpired {
 		times = append(times, m.Lease.Term)
 	}
 	for _, at := range times {

@@ -65,11 +65,11 @@ func (w *world) run(t *testing.T) {
 		left := w.left(now)
 		if w.all[0].dead && !firstReported {
 			firstReported = true
-			m.FirstEnded(boot+now, w.all[0].diedOf)
+			m.MainExited(boot+now, w.all[0].diedOf)
 		}
 		for ; len(events) > 0 && events[0].at <= now; events = events[1:] {
 			if events[0].signal == 0 {
-				m.End(boot + now)
+				m.Terminate(boot + now)
 			} else {
 				m.Signal(boot+now, events[0].signal)
 			}
@@ -87,10 +87,10 @@ func (w *world) run(t *testing.T) {
 	}
 }
 
-func (w *world) left(now time.Duration) (left Left) {
+func (w *world) left(now time.Duration) (left Remaining) {
 	for _, p := range w.all {
 		if p.dead = p.dead || (p.ends != never && p.ends <= now); !p.dead {
-			left = Left{Group: left.Group || !p.daemon, Any: true}
+			left = Remaining{Group: left.Group || !p.daemon, Any: true}
 		}
 	}
 	return left
@@ -211,7 +211,7 @@ func TestEndings(t *testing.T) {
 		"leave": {world{leftovers: LeaveAll, all: finished(deaf(), daemon())}, "1 over"},
 		"wait":  {world{leftovers: WaitForAll, all: finished(daemon())}, "100 over"},
 		"kill": {
-			world{leftovers: EndDaemons, all: finished(&process{name: "tee", ends: 4 * s}, daemon())},
+			world{leftovers: TerminateDaemons, all: finished(&process{name: "tee", ends: 4 * s}, daemon())},
 			"4 TERM daemon; 4 over",
 		},
 		"a signal ends the wait for leftovers": {
@@ -264,7 +264,7 @@ func TestPromisesHoldForRandomJobs(t *testing.T) {
 		for _, p := range w.all {
 			hurried := p.ends == w.lease.Kill || (stops > 0 && len(w.events) > 1)
 			switch {
-			case !p.dead && (toldToEnd || w.leftovers == WaitForAll || w.leftovers == EndDaemons || (!p.daemon && w.leftovers != LeaveAll)):
+			case !p.dead && (toldToEnd || w.leftovers == WaitForAll || w.leftovers == TerminateDaemons || (!p.daemon && w.leftovers != LeaveAll)):
 				broken("the job is over while " + p.name + " runs")
 			case p.diedOf == syscall.SIGKILL && !hurried && (len(p.terms) == 0 || p.ends < p.terms[0]+grace):
 				broken(p.name + " had no SIGTERM and whole grace")

@@ -15,7 +15,7 @@ const maxFiles = 4
 
 // syscallMu serializes the non-blocking system calls of all links. On a busy machine Go starts a thread for
 // each delayed call, and crashes if the process limit forbids that.
-var calling sync.Mutex
+var syscallMu sync.Mutex
 
 // Link is one end of the socket between a watchdog and the process that owns it. One goroutine may send while
 // another receives.
@@ -73,8 +73,8 @@ func (l *Link) Send(m Message) error {
 	}
 	var failed error
 	err := l.raw.Write(func(fd uintptr) bool {
-		calling.Lock()
-		defer calling.Unlock()
+		syscallMu.Lock()
+		defer syscallMu.Unlock()
 		for len(c.data) > 0 && failed == nil {
 			switch n, err := syscall.SendmsgN(int(fd), c.data, rights, nil, noSigpipe); err {
 			case nil:
@@ -121,8 +121,8 @@ func (l *Link) read() error {
 	var n, controlSize int
 	var failed error
 	err := l.raw.Read(func(fd uintptr) bool {
-		calling.Lock()
-		defer calling.Unlock()
+		syscallMu.Lock()
+		defer syscallMu.Unlock()
 		for failed = syscall.EINTR; failed == syscall.EINTR; {
 			n, controlSize, _, _, failed = syscall.Recvmsg(int(fd), c.data[len(c.data):cap(c.data)], control, closeOnExec)
 		}

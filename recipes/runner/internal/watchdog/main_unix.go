@@ -23,7 +23,7 @@ const ownerVariable = "ZOOCTL_GUARD_OF"
 // inheritedEnv lists the environment variables for TLS, DNS and Kerberos that a watchdog needs to close a
 // session. It inherits no others, so that a tool that kills a job's processes by matching a variable spares
 // the watchdog.
-var settings = []string{
+var inheritedEnv = []string{
 	"SSL_CERT_FILE", "SSL_CERT_DIR", "GODEBUG", "LOCALDOMAIN", "RES_OPTIONS", "HOSTALIASES",
 	"KRB5_CONFIG", "KRB5CCNAME", "KRB5_CLIENT_KTNAME", "USER", "LOGNAME",
 }
@@ -31,7 +31,7 @@ var settings = []string{
 // Environment returns the environment for a watchdog of this process.
 func Environment() []string {
 	env := []string{ownerVariable + "=" + strconv.Itoa(os.Getpid()), "GOMAXPROCS=1"}
-	for _, name := range settings {
+	for _, name := range inheritedEnv {
 		if value, isSet := os.LookupEnv(name); isSet {
 			env = append(env, name+"="+value)
 		}
@@ -53,24 +53,24 @@ const (
 
 // SessionToClose is the encoded session handle if this process is a watchdog that must close its dead owner's
 // session. All other watchdogs exit before main.
-var TicketToClose = runIfGuard()
+var SessionToClose = runIfWatchdog()
 
-func runIfGuard() string {
+func runIfWatchdog() string {
 	owner, err := strconv.Atoi(os.Getenv(ownerVariable))
 	if err != nil {
 		return ""
 	}
-	ticket := serve(owner)
-	if ticket == "" || !isChosenToClose() {
+	handle := serve(owner)
+	if handle == "" || !isChosenToClose() {
 		syscall.Exit(0)
 	}
-	return ticket
+	return handle
 }
 
 // serve runs jobs until the owner has died and all jobs are over. It returns the session handle if the
 // session can safely be closed.
-func serve(owner int) (ticket string) {
-	becomeGuard()
+func serve(owner int) (handle string) {
+	becomeWatchdog()
 	link := openLink(linkFD)
 	requests := receiveAll(link)
 	relaySignals(owner)
@@ -78,8 +78,8 @@ func serve(owner int) (ticket string) {
 	s := NewSupervisor(requests, report, nil)
 	for r := range requests {
 		switch r.Kind {
-		case KeepTicket:
-			ticket = r.Ticket
+		case SetSessionHandle:
+			handle = r.Ticket
 		case Start:
 			allowStops(r.Job)
 			s.Run(r.Job, r.Lease)
@@ -89,7 +89,7 @@ func serve(owner int) (ticket string) {
 			}
 		}
 	}
-	return ticket
+	return handle
 }
 
 // receiveAll returns the requests of a link, until it is closed.
@@ -131,7 +131,7 @@ func reporter(link *Link) (report func(Report), finish func()) {
 		}
 	}()
 	return func(r Report) {
-		repeats := r.Kind == Unsignalled || r.Kind == Witnessed
+		repeats := r.Kind == Unsignalled || r.Kind == SignalObserved
 		if !repeats || len(waiting) < cap(waiting)/2 {
 			waiting <- r
 		}

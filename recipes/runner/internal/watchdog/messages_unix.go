@@ -14,11 +14,11 @@ type RequestKind int
 
 // The requests. Those for a job that is over are ignored.
 const (
-	KeepTicket RequestKind = iota // store the session handle in Ticket, to close the session if the owner dies
-	Start                         // start Job under Lease
-	Renew                         // replace the deadlines with Lease
-	Forward                       // forward Signal to the job
-	End
+	SetSessionHandle RequestKind = iota // store the session handle in Ticket, to close the session if the owner dies
+	Start                               // start Job under Lease
+	Renew                               // replace the deadlines with Lease
+	Forward                             // forward Signal to the job
+	Terminate
 	Observe   // start a signal sentinel for the command's process group
 	AddSlot   // serve the link in Job.Files as a slot for parallel jobs
 	CloseSlot // close the slot; the last request on its link
@@ -48,14 +48,14 @@ type ReportKind int
 
 // The reports. The last one of a job is Failed, Unfit or Over.
 const (
-	Failed      ReportKind = iota // the command failed to start, with Errno
-	Unfit                         // the watchdog lacks a subreaper or descriptors for the job, because of Errno
-	Started                       // the command runs with PID First in Group; Keeper is its subreaper's PID, or 0
-	Witnessed                     // Signal reached the command's group or stopped the main process, before At
-	Changed                       // the main process exited with Status
-	Decided                       // the shutdown logic issued Notice about the processes in Names
-	Unsignalled                   // permission to signal the processes in Names was denied
-	Over                          // the job was over by At; Status is the main process's exit status
+	Failed         ReportKind = iota // the command failed to start, with Errno
+	Unfit                            // the watchdog lacks a subreaper or descriptors for the job, because of Errno
+	Started                          // the command runs with PID First in Group; Keeper is its subreaper's PID, or 0
+	SignalObserved                   // Signal reached the command's group or stopped the main process, before At
+	MainExited                       // the main process exited with Status
+	Decided                          // the shutdown logic issued Notice about the processes in Names
+	Unsignalled                      // permission to signal the processes in Names was denied
+	Over                             // the job was over by At; Status is the main process's exit status
 )
 
 // Report is a message to the owner of a job.

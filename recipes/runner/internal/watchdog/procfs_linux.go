@@ -13,7 +13,7 @@ import (
 const ClockTick = 10 * time.Millisecond
 
 // members returns the processes of the job, parents before their children.
-func (f *family) members() (all []Process) {
+func (f *processTree) members() (all []Process) {
 	type found struct {
 		pid    int
 		nested bool
@@ -41,7 +41,7 @@ func (f *family) members() (all []Process) {
 			p.nested, p.helper = next.nested, helperOf(p)
 			all = append(all, p)
 			for _, pid := range children(p.PID) {
-				queue = append(queue, found{pid, p.nested || p.helper == nestedGuard})
+				queue = append(queue, found{pid, p.nested || p.helper == nestedWatchdog})
 			}
 		}
 		if len(seen) == before {
@@ -56,7 +56,7 @@ func (f *family) members() (all []Process) {
 	return all
 }
 
-func (f *family) rootsBy(children func(int) []int) []int {
+func (f *processTree) rootsBy(children func(int) []int) []int {
 	if f.roots != nil {
 		return f.roots()
 	}
@@ -65,7 +65,7 @@ func (f *family) rootsBy(children func(int) []int) []int {
 
 // processName is the watchdog's process name. It does not contain "zooctl", so the watchdog survives 'pkill
 // -9 zooctl' and can terminate the job.
-const guardName = "guard"
+const processName = "guard"
 
 // holderVariable identifies the background process of 'lock hold', in older zooctl versions too.
 const holderVariable = "ZOOCTL_CHILD=background"
@@ -74,8 +74,8 @@ func helperOf(p Process) helper {
 	switch {
 	case p.PID != p.Group: // both kinds of helper lead a process group
 		return noHelper
-	case IsGuard(p):
-		return nestedGuard
+	case IsWatchdog(p):
+		return nestedWatchdog
 	case slices.Contains(Environ(p.PID), holderVariable):
 		return scriptHolder
 	}
@@ -83,10 +83,10 @@ func helperOf(p Process) helper {
 }
 
 // IsWatchdog reports whether p is a watchdog, or a fork of one that has not called exec.
-func IsGuard(p Process) bool {
+func IsWatchdog(p Process) bool {
 	line := readProc(p.PID, "cmdline")
 	if len(line) == 0 { // it is exiting
-		return p.Name == guardName
+		return p.Name == processName
 	}
 	words := splitAt(line, 0)
 	return len(words) == 3 && words[0]+" "+words[1]+" " == title
@@ -211,8 +211,8 @@ func readProc(pid int, name string) []byte {
 }
 
 // numbersIn returns the numeric entry names of a directory.
-func numbersIn(folder string) []int {
-	dir, err := os.Open(folder)
+func numbersIn(path string) []int {
+	dir, err := os.Open(path)
 	if err != nil {
 		return nil
 	}

@@ -23,7 +23,7 @@ func TestGroupThatHasEndedRefusesNoSignal(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if refusesSignals(-job.Process.Pid) {
+	if isSignalDenied(-job.Process.Pid) {
 		t.Error("the user would be told that zooctl may not end the job")
 	}
 }

@@ -59,7 +59,7 @@ func (all *slots) serve(link *Link) {
 			}
 		case r.Kind == CloseSlot:
 			closed = true
-			s.stopKeeper()
+			s.stopSubreaper()
 			finish()
 		}
 	}
@@ -73,39 +73,39 @@ func (all *slots) serve(link *Link) {
 
 // startInSubreaper starts a job in a slot and returns the result. If the subreaper dies meanwhile, it sets
 // lostJob instead.
-func (s *Supervisor) startInKeeper(job Job, f *family) Report {
-	if s.keeper != nil && !(s.keeper.lives() && s.keeper.hasRoomFor(job)) {
-		s.stopKeeper()
+func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
+	if s.subreaper != nil && !(s.subreaper.isAlive() && s.subreaper.hasRoomFor(job)) {
+		s.stopSubreaper()
 	}
-	if s.keeper == nil {
+	if s.subreaper == nil {
 		var err error
-		if s.keeper, err = startKeeper(job); errors.Is(err, syscall.EAGAIN) {
+		if s.subreaper, err = startSubreaper(job); errors.Is(err, syscall.EAGAIN) {
 			return failure(Failed, err)
 		} else if err != nil {
 			return failure(Unfit, err)
 		}
 	}
-	s.keeper.order(job)
+	s.subreaper.startJob(job)
 	for {
 		select {
-		case e := <-s.keeper.events:
+		case e := <-s.subreaper.events:
 			if e.errno != 0 {
-				s.stopKeeper() // free a process in case the process limit was reached
+				s.stopSubreaper() // free a process in case the process limit was reached
 				return failure(Failed, e.errno)
 			}
-			f.keeper, f.first, f.group = s.keeper, int(e.first), int(e.group)
-			return Report{Kind: Started, First: f.first, Group: f.group, Keeper: s.keeper.pid}
+			f.subreaper, f.mainPID, f.group = s.subreaper, int(e.mainPID), int(e.group)
+			return Report{Kind: Started, First: f.mainPID, Group: f.group, Keeper: s.subreaper.pid}
 		case <-s.sigchld:
-			if s.lostJob = !s.keeper.lives(); s.lostJob {
+			if s.lostJob = !s.subreaper.isAlive(); s.lostJob {
 				return Report{}
 			}
 		}
 	}
 }
 
-func (s *Supervisor) stopKeeper() {
-	if s.keeper != nil {
-		s.keeper.stop()
-		s.keeper = nil
+func (s *Supervisor) stopSubreaper() {
+	if s.subreaper != nil {
+		s.subreaper.stop()
+		s.subreaper = nil
 	}
 }

@@ -24,15 +24,15 @@ const (
 // Supervisor runs one job at a time. In a watchdog, every child of the process, or of the supervisor's
 // subreaper, belongs to the job.
 type Supervisor struct {
-	requests <-chan Request // closed when the owner has died
-	report   func(Report)
-	roots    func() []int
-	sigchld  chan os.Signal
-	enclosed chan os.Signal // receives outerShutdownSignal; nil outside a watchdog
+	requests      <-chan Request // closed when the owner has died
+	report        func(Report)
+	roots         func() []int
+	sigchld       chan os.Signal
+	outerShutdown chan os.Signal // receives outerShutdownSignal; nil outside a watchdog
 
-	inSlot  bool    // jobs run under a subreaper in a shared watchdog
-	keeper  *keeper // reused between jobs
-	lostJob bool    // the job's subreaper was killed
+	inSlot    bool       // jobs run under a subreaper in a shared watchdog
+	subreaper *subreaper // reused between jobs
+	lostJob   bool       // the job's subreaper was killed
 
 	sigtermSeen time.Duration // when SIGTERM last killed this job's signal sentinel
 }
@@ -42,9 +42,9 @@ type Supervisor struct {
 func NewSupervisor(requests <-chan Request, report func(Report), roots func() []int) *Supervisor {
 	s := &Supervisor{requests: requests, report: report, roots: roots, sigchld: make(chan os.Signal, 1)}
 	signal.Notify(s.sigchld, syscall.SIGCHLD)
-	if s.inGuard() {
-		s.enclosed = make(chan os.Signal, 1)
-		signal.Notify(s.enclosed, enclosingEnd)
+	if s.inWatchdog() {
+		s.outerShutdown = make(chan os.Signal, 1)
+		signal.Notify(s.outerShutdown, outerShutdownSignal)
 	}
 	return s
 }
@@ -52,27 +52,27 @@ func NewSupervisor(requests <-chan Request, report func(Report), roots func() []
 // Close frees the supervisor.
 func (s *Supervisor) Close() {
 	signal.Stop(s.sigchld)
-	signal.Stop(s.enclosed)
-	s.stopKeeper()
+	signal.Stop(s.outerShutdown)
+	s.stopSubreaper()
 }
 
-func (s *Supervisor) inGuard() bool { return s.roots == nil }
+func (s *Supervisor) inWatchdog() bool { return s.roots == nil }
 
 // Run starts a job, and returns when it is over. The goroutine's thread must not end: Linux
 // sends the parent-death signal when the thread that forked ends (golang.org/issue/27505).
 func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
-	for range len(s.enclosed) { // it was meant for an earlier job
-		<-s.enclosed
+	for range len(s.outerShutdown) { // it was meant for an earlier job
+		<-s.outerShutdown
 	}
 	s.sigtermSeen = 0
-	f := &family{roots: s.roots, env: job.Env, wantWitness: job.Observed, terminal: job.Terminal}
-	defer f.killWitness()
+	f := &processTree{roots: s.roots, env: job.Env, wantSentinel: job.Observed, terminal: job.Terminal}
+	defer f.killSentinel()
 	answer := s.start(job, f)
 	if s.lostJob {
 		return
 	}
 	if answer.Kind != Started {
-		f.killWitness() // the owner may kill the watchdog once it has the report
+		f.killSentinel() // the owner may kill the watchdog once it has the report
 	}
 	if s.report(answer); answer.Kind == Started {
 		s.supervise(f, shutdown.New(job.Rules, lease))
@@ -81,27 +81,27 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 
 // TerminateOrphans terminates a job whose watchdog was killed. The job's exit status is lost. group is 0 if
 // the watchdog had not yet answered the start request.
-func (s *Supervisor) EndOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
-	f := &family{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
+func (s *Supervisor) TerminateOrphans(group int, requested time.Time, rules shutdown.Rules, lease shutdown.Lease) {
+	f := &processTree{group: group, roots: s.roots, status: new(syscall.WaitStatus(syscall.SIGKILL))}
 	if group == 0 {
 		f.unreported = unreportedGroups(requested)
 	}
 	m := shutdown.New(rules, lease)
-	m.End(Now())
-	m.FirstEnded(Now(), 0)
+	m.Terminate(Now())
+	m.MainExited(Now(), 0)
 	s.supervise(f, m)
 }
 
 // start starts a job and returns a Started, Failed or Unfit report.
-func (s *Supervisor) start(job Job, f *family) Report {
-	if s.inGuard() {
+func (s *Supervisor) start(job Job, f *processTree) Report {
+	if s.inWatchdog() {
 		defer closeAll(job.Files)
 		if slices.Contains(job.Files, -1) {
 			return failure(Unfit, syscall.EMFILE)
 		}
 	}
 	if s.inSlot {
-		return s.startInKeeper(job, f)
+		return s.startInSubreaper(job, f)
 	}
 	attr := &syscall.ProcAttr{Dir: job.Dir, Env: job.Env, Sys: &syscall.SysProcAttr{Setpgid: true}}
 	for _, fd := range job.Files[:3] {
@@ -111,23 +111,23 @@ func (s *Supervisor) start(job Job, f *family) Report {
 		attr.Sys.Foreground, attr.Sys.Ctty = true, job.Files[3]
 	}
 	dieWithParent(attr.Sys, syscall.SIGKILL)
-	if s.inGuard() {
+	if s.inWatchdog() {
 		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner terminates the remaining processes
 		if f.leader = deadLeader(); f.leader > 0 {
 			f.group, attr.Sys.Pgid = f.leader, f.leader
-			f.maintainWitness()
+			f.maintainSentinel()
 		}
 	}
 	var err error
-	f.first, err = syscall.ForkExec(job.Path, job.Argv, attr)
-	f.group = cmp.Or(f.leader, f.first)
+	f.mainPID, err = syscall.ForkExec(job.Path, job.Argv, attr)
+	f.group = cmp.Or(f.leader, f.mainPID)
 	if err != nil || !job.Terminal { // otherwise keep the group: an interactive shell leaves it, but gives it the terminal on exit
 		f.reapLeader()
 	}
 	if err != nil {
 		return failure(Failed, err)
 	}
-	return Report{Kind: Started, First: f.first, Group: f.group}
+	return Report{Kind: Started, First: f.mainPID, Group: f.group}
 }
 
 func failure(kind ReportKind, err error) Report {
@@ -141,24 +141,24 @@ func closeAll(fds []int) {
 	}
 }
 
-func (s *Supervisor) supervise(f *family, m *shutdown.Machine) {
+func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 	requests := s.requests
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	var polling time.Duration // when polling began
 	var events <-chan event
-	if f.keeper != nil {
-		events = f.keeper.events
+	if f.subreaper != nil {
+		events = f.subreaper.events
 	}
 	for {
-		f.maintainWitness()
+		f.maintainSentinel()
 		s.reportChanges(f, m)
 		now := Now()
-		step := m.Step(now, f.left())
+		step := m.Step(now, f.remaining())
 		s.perform(f, step)
 		f.hasSigterm = false
 		if step.Over {
-			f.killWitness()
+			f.killSentinel()
 			s.report(Report{Kind: Over, At: Now(), Status: *f.status, Childless: f.childless})
 			return
 		}
@@ -176,17 +176,17 @@ func (s *Supervisor) supervise(f *family, m *shutdown.Machine) {
 		select {
 		case r, ok := <-requests:
 			if !ok {
-				requests, r.Kind = nil, End
+				requests, r.Kind = nil, Terminate
 			}
 			s.apply(f, m, r)
 		case e := <-events:
 			if f.childless = e.childless; e.changed {
-				f.recordFirst(e.status)
+				f.recordMainStatus(e.status)
 			}
-		case <-s.enclosed:
-			m.EnclosingJobEnds()
+		case <-s.outerShutdown:
+			m.OuterJobTerminating()
 		case <-s.sigchld:
-			if s.lostJob = f.keeper != nil && !f.keeper.lives(); s.lostJob {
+			if s.lostJob = f.subreaper != nil && !f.subreaper.isAlive(); s.lostJob {
 				return
 			}
 		case <-timer.C:
@@ -195,38 +195,38 @@ func (s *Supervisor) supervise(f *family, m *shutdown.Machine) {
 	}
 }
 
-func (s *Supervisor) apply(f *family, m *shutdown.Machine, r Request) {
+func (s *Supervisor) apply(f *processTree, m *shutdown.Machine, r Request) {
 	switch r.Kind {
 	case Renew:
 		m.Lease = r.Lease
 	case Forward:
 		f.hasSigterm = r.Signal == syscall.SIGTERM && s.jobGetsSigtermToo(f, m.Lease)
 		m.Signal(Now(), r.Signal)
-	case End:
-		m.End(Now())
+	case Terminate:
+		m.Terminate(Now())
 	case Observe:
-		f.wantWitness = true
+		f.wantSentinel = true
 	}
 }
 
 // unitStopDelay is how much later than the owner the job may receive SIGTERM. systemd signals a unit's main
 // process first and then the others.
-const unitTime = 50 * time.Millisecond
+const unitStopDelay = 50 * time.Millisecond
 
 // jobGetsSigtermToo uses the signal sentinel to determine whether the sender of the owner's SIGTERM also
 // signalled the job.
-func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
+func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) bool {
 	began := Now()
-	end := began + leasetime.SameRequest
+	end := began + leasetime.DuplicateSignalWindow
 	if lease.Kill > 0 {
 		end = min(end, lease.Kill)
 	}
-	for s.sigtermSeen == 0 || began-s.sigtermSeen > leasetime.SameRequest {
-		if f.witness == nil || Now() >= end {
+	for s.sigtermSeen == 0 || began-s.sigtermSeen > leasetime.DuplicateSignalWindow {
+		if f.sentinel == nil || Now() >= end {
 			return false
 		}
-		if Now() >= began+unitTime { // on a busy machine, only the sentinel's exit status is conclusive
-			f.witness.dismiss()
+		if Now() >= began+unitStopDelay { // on a busy machine, only the sentinel's exit status is conclusive
+			f.sentinel.dismiss()
 		}
 		time.Sleep(time.Millisecond)
 		f.reap()
@@ -236,13 +236,13 @@ func (s *Supervisor) jobGetsSigtermToo(f *family, lease shutdown.Lease) bool {
 }
 
 // reportSignals reports the terminal signals that the job received.
-func (s *Supervisor) reportSignals(f *family) {
+func (s *Supervisor) reportSignals(f *processTree) {
 	for _, seen := range f.seen {
 		switch seen {
 		case syscall.SIGTERM:
 			s.sigtermSeen = Now()
 		case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU:
-			s.report(Report{Kind: Witnessed, Signal: seen, At: Now()})
+			s.report(Report{Kind: SignalObserved, Signal: seen, At: Now()})
 		}
 	}
 	f.seen = nil
@@ -250,26 +250,26 @@ func (s *Supervisor) reportSignals(f *family) {
 
 // reportChanges reports signals and the exit of the main process. The exit is held back until a dismissed
 // sentinel has exited, because the sentinel may have seen the signal that caused it.
-func (s *Supervisor) reportChanges(f *family, m *shutdown.Machine) {
+func (s *Supervisor) reportChanges(f *processTree, m *shutdown.Machine) {
 	s.reportSignals(f)
-	if f.status == nil || f.awaitsWitness() || m.HasFirstEnded() {
+	if f.status == nil || f.awaitsSentinel() || m.HasMainExited() {
 		return
 	}
 	var diedOf syscall.Signal
 	if f.status.Signaled() {
 		diedOf = f.status.Signal()
 	}
-	m.FirstEnded(Now(), diedOf)
+	m.MainExited(Now(), diedOf)
 	if !f.childless { // otherwise Over follows at once
-		s.report(Report{Kind: Changed, Status: *f.status})
+		s.report(Report{Kind: MainExited, Status: *f.status})
 	}
 }
 
-func (s *Supervisor) perform(f *family, step shutdown.Step) {
+func (s *Supervisor) perform(f *processTree, step shutdown.Step) {
 	for _, notice := range step.Notices {
 		r := Report{Kind: Decided, Notice: notice}
 		switch notice {
-		case shutdown.EndingLeftovers:
+		case shutdown.TerminatingLeftovers:
 			r.Names = f.names(step.Sends[len(step.Sends)-1].To)
 		case shutdown.Waiting, shutdown.DaemonsLiveOn:
 			if r.Names = f.names(shutdown.Everyone); len(r.Names) == 0 {

@@ -27,10 +27,10 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-// becomeGuard makes this process the parent of its orphaned descendants, and gives it its name.
-func becomeGuard() {
+// becomeWatchdog makes this process the parent of its orphaned descendants, and gives it its name.
+func becomeWatchdog() {
 	_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0) // supported since Linux 3.4
-	name := []byte(guardName + "\x00")
+	name := []byte(processName + "\x00")
 	_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&name[0])), 0)
 }
 

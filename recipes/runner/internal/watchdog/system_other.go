@@ -27,7 +27,7 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-func becomeGuard() {}
+func becomeWatchdog() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 
@@ -38,7 +38,7 @@ func reapClone(int) {}
 
 func isInOwnUnit(int) bool { return true }
 
-func (f *family) members() (all []Process) {
+func (f *processTree) members() (all []Process) {
 	for _, group := range append([]int{f.group}, f.unreported...) {
 		if groupExists(group) {
 			all = append(all, wholeGroup(group))

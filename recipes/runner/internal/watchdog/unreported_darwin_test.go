@@ -59,7 +59,7 @@ func TestJobThatItsGuardNeverReportedIsEnded(t *testing.T) {
 
 	s := NewSupervisor(nil, func(Report) {}, func() []int { return nil })
 	defer s.Close()
-	s.EndOrphans(0, requested, shutdown.Rules{Grace: time.Minute}, shutdown.Lease{})
+	s.TerminateOrphans(0, requested, shutdown.Rules{Grace: time.Minute}, shutdown.Lease{})
 	if sleeps(job) {
 		t.Error("the job lives on")
 	}

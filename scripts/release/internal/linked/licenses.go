@@ -39,7 +39,7 @@ func Licenses(program []byte) ([]byte, error) {
 	}
 	text := []byte("zooctl contains the following works of others, under these terms.\n")
 	for _, s := range sources {
-		terms, err := s.terms()
+		terms, err := s.licenseTexts()
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", s.name, s.version, err)
 		}
@@ -103,7 +103,7 @@ var (
 
 // licenseTexts concatenates the licence and notice files in the source tree. It searches subdirectories too,
 // because some modules bundle third-party code.
-func (s source) terms() ([]byte, error) {
+func (s source) licenseTexts() ([]byte, error) {
 	var text []byte
 	licensed, seen := false, map[string]bool{}
 	err := fs.WalkDir(s.files, ".", func(file string, entry fs.DirEntry, err error) error {

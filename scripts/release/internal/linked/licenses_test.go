@@ -22,7 +22,7 @@ func moduleWith(names ...string) source {
 func TestTermsHaveEachLicenseAndNoticeOfAModule(t *testing.T) {
 	wanted := []string{"LICENSE-BSD", "LICENSE.md", "UNLICENSE", "COPYING", "NOTICE", "PATENTS", "zstd/xxhash/LICENSE.txt"}
 	others := []string{"license.go", "license_test.go", "README.md", "testdata/LICENSE"}
-	text, err := moduleWith(append(others, wanted...)...).terms()
+	text, err := moduleWith(append(others, wanted...)...).licenseTexts()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestAModuleWithoutALicenseIsRefused(t *testing.T) {
 		"only for one part": moduleWith("part/LICENSE"),
 		"an empty file":     {files: fstest.MapFS{"LICENSE": {Data: []byte("\n")}}},
 	} {
-		if _, err := module.terms(); !errors.Is(err, errNoLicense) {
+		if _, err := module.licenseTexts(); !errors.Is(err, errNoLicense) {
 			t.Errorf("%s: got %v", name, err)
 		}
 	}

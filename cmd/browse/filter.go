@@ -1,0 +1,96 @@
+package browse
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// askFilter prompts for a filter and applies it as the user types. It filters the selected znode's children
+// if the znode is expanded, and its siblings otherwise.
+func (p *page) askFilter() {
+	d := p.root.find(p.selected)
+	if d == nil {
+		d = p.root.find(ops.Parent(p.selected))
+	}
+	if d == nil {
+		return // the parent has just been deleted
+	}
+	narrow := func(typed string) {
+		d.setFilter(typed)
+		if _, shown := p.root.row(p.selected); shown && p.selected != d.path {
+			return
+		}
+		p.selected = d.path
+		if len(d.names) > 0 {
+			p.selected = ops.Join(d.path, d.names[0])
+		}
+	}
+	p.prompt = &prompt{
+		question: "Filter the children of " + d.path + ": ", typed: d.filter,
+		changed: narrow, cancelled: func() { narrow("") }, done: func(string) {},
+	}
+}
+
+// setFilter shows only the children whose names contain filter, ignoring case.
+func (d *branch) setFilter(filter string) {
+	d.filter = filter
+	d.setChildren(d.all)
+}
+
+// firstFiltered returns the first expanded znode that has a filter, or nil.
+func (d *branch) firstFiltered() *branch {
+	if d.filter != "" {
+		return d
+	}
+	for _, sub := range d.open {
+		if found := sub.firstFiltered(); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// clearFilters removes the filters of d and its expanded descendants.
+func (d *branch) clearFilters() {
+	for n := d.firstFiltered(); n != nil; n = d.firstFiltered() {
+		n.setFilter("")
+	}
+}
+
+// listing holds a znode's child names. They are sorted and case-folded in the background to keep key handling
+// fast.
+type listing struct {
+	names  []string // in the order of children.Compare
+	folded []string // each name in lower case, followed by its decoded form if that differs
+}
+
+func newListing(names []string) listing {
+	slices.SortFunc(names, children.Compare)
+	l := listing{names, make([]string, len(names))}
+	for i, name := range names {
+		if shown := render.ReadableName(name); shown != name {
+			name += "\x00" + shown
+		}
+		l.folded[i] = foldCase(name)
+	}
+	return l
+}
+
+// namesWith returns the names that contain text, ignoring case.
+func (l listing) namesWith(text string) []string {
+	if text == "" {
+		return l.names
+	}
+	text = foldCase(text)
+	kept := make([]string, 0, len(l.names))
+	for i, name := range l.folded {
+		if strings.Contains(name, text) {
+			kept = append(kept, l.names[i])
+		}
+	}
+	return kept
+}

@@ -1,0 +1,95 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/text/hints"
+)
+
+const listMatches hints.Hint = "name one znode at a time; `zooctl ls -d {pattern}` lists the matches"
+
+// checkGlobs detects a glob in an argument that does not support patterns. "*" is legal in a znode name, so a
+// path counts as a glob only if it does not exist literally and matches other znodes.
+//
+// A name such as *.example.com only gets a warning, because it may be the path of an idle recipe, whose znode
+// does not exist. A bare "*" or "**" is rejected, unless the command may be meant to create it.
+func (a *App) checkGlobs(cmd *cobra.Command) error {
+	declared := spec.Of(cmd)
+	if declared.Access < spec.AccessRead {
+		return nil
+	}
+	for i, arg := range ownArguments(cmd) {
+		kind := declared.KindAt(i)
+		if !strings.Contains(arg, "*") || (kind != spec.Znode && kind != spec.Location) {
+			continue
+		}
+		on, path := a, a.Path(arg)
+		if kind == spec.Location {
+			if on, path = a.znodeOfLocation(arg); on == nil {
+				continue
+			}
+		}
+		match := on.firstGlobMatch(cmd, path)
+		if match == "" {
+			continue
+		}
+		reason := fmt.Sprintf(`this command takes no pattern, so "*" does not stand for %s`, match)
+		isSource := kind == spec.Location && i == 0
+		mayCreate := declared.Access >= spec.AccessMayWrite && !spec.Has(cmd, spec.CreatesNothing) && !isSource
+		if !hasBareStar(path) || (mayCreate && (!a.atPrompt() || spec.Has(cmd, spec.NamesNewZnodes))) {
+			a.Warn(Label(CommandName(cmd), path) + reason + "; it is part of the name")
+			continue
+		}
+		return &Failure{Op: CommandName(cmd), Path: path, Err: &UsageError{Reason: reason, Hint: listMatches.With(globPrefix(path))}}
+	}
+	return nil
+}
+
+// hasBareStar reports whether a name in path is "*" or "**".
+func hasBareStar(path string) bool {
+	return strings.Contains(path+"/", "/*/") || strings.Contains(path+"/", "/**/")
+}
+
+// znodeOfLocation returns the ensemble and the path of /PATH or CONTEXT:/PATH, and nil for other locations.
+func (a *App) znodeOfLocation(arg string) (on *App, path string) {
+	if strings.HasPrefix(arg, "/") {
+		return a, arg
+	}
+	prefix, path, _ := argument.CutEnsemble(arg)
+	name, named := strings.CutSuffix(prefix, ":")
+	if _, _, onDisk := a.DiskSide(arg); onDisk || !named || name == "" {
+		return nil, ""
+	}
+	return a.InContext(name), path
+}
+
+// globPrefix returns path up to and including the last component that contains "*".
+func globPrefix(path string) string {
+	last := strings.LastIndexByte(path, '*')
+	rest, _, _ := strings.Cut(path[last+1:], "/")
+	return path[:last+1] + rest
+}
+
+// firstGlobMatch returns a znode that matches path as a glob. It returns "" if nothing matches or the name
+// exists literally.
+func (a *App) firstGlobMatch(cmd *cobra.Command, path string) string {
+	if !strings.Contains(path, "*") {
+		return ""
+	}
+	ctx, cancel := a.WithTimeout(cmd.Context())
+	defer cancel()
+	conn, err := a.Conn(ctx)
+	if err != nil {
+		return "" // the command reports that, or waits for the servers
+	}
+	matches, _ := conn.Glob(ctx, globPrefix(path)) // an invalid pattern is treated as a literal name
+	if len(matches) == 0 || matches[0] == globPrefix(path) {
+		return ""
+	}
+	return matches[0]
+}

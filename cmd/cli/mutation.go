@@ -1,0 +1,164 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/zk/dryrun"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/journal"
+)
+
+const tryLocally hints.Hint = "try it on a local ensemble: `zooctl cluster up` starts one"
+
+// Journal returns the user's undo journal.
+func (a *App) Journal() journal.Journal {
+	dir := a.recordsDir()
+	if dir == "" {
+		return journal.New("")
+	}
+	return journal.New(filepath.Join(dir, "undo"))
+}
+
+// OpenGate returns the mutation pipeline for a command that is about to write. It fails immediately if a
+// safeguard forbids writing. With --fenced, cmd's writes become conditional on the inherited locks. A dry run
+// skips these checks.
+func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
+	if dryrun.From(cmd.Context()) != nil {
+		return a.Gate(cmd)
+	}
+	if a.readOnly { // applies to every ensemble, so there is no need to resolve one
+		return nil, &Failure{Op: CommandName(cmd), Err: mutation.ErrReadOnly}
+	}
+	g, err := a.Gate(cmd)
+	if err != nil {
+		return nil, err
+	}
+	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
+		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: mutation.ErrProtected, Hint: tryLocally.With()}
+	}
+	return g, cmp.Or(g.Check(), a.fence(cmd))
+}
+
+// Gate returns the mutation pipeline for the invocation's ensemble. The pipeline applies safeguards, asks for
+// confirmation and writes the undo journal. Gate itself checks nothing, so it also suits dry runs.
+func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
+	t, err := a.Target(cmd.Context())
+	if err != nil {
+		return nil, err
+	}
+	servers := target.BehindProxy(a.Shell.Getenv, t.String()) // a proxy's ports are temporary, so journal the real servers
+	g := &mutation.Gate{
+		Command:   CommandName(cmd),
+		Ensemble:  mutation.Ensemble{Servers: servers, Name: t.Label(), Context: t.Context, ReadOnly: t.ReadOnly, Protected: t.Protected},
+		Journal:   a.Journal(),
+		Confirmed: a.Yes,
+		Typed:     a.atPrompt(),
+		Notice:    a.noticeWithHint,
+		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
+		Do:        a.sharingTimeout(cmd),
+		DryRun:    dryrun.From(cmd.Context()),
+	}
+	if a.Shell.isDemo(t.String()) && t.Context == "" {
+		g.Ensemble.Name = "the demo" // its addresses mean nothing to the user
+	}
+	if dir := a.recordsDir(); dir != "" {
+		g.Imports = journal.Marks{Dir: filepath.Join(dir, "imports"), Ensemble: servers}
+	}
+	if a.CanPrompt() {
+		g.Ask = func(question string) error { return a.Confirm(cmd.Context(), question) }
+	}
+	return g, nil
+}
+
+// LineGate is [App.Gate] for the running command.
+func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
+
+// sharingTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
+func (a *App) sharingTimeout(cmd *cobra.Command) func(mutation.Work) error {
+	var spent time.Duration
+	return func(work mutation.Work) error {
+		left := time.Duration(a.timeout)
+		if left > 0 {
+			left = max(left-spent, 1)
+		}
+		began := time.Now()
+		defer func() { spent += time.Since(began) }()
+		return doWithin(a, cmd, left, work)
+	}
+}
+
+// CheckWritable applies the safeguards to a command that writes outside the mutation pipeline. It fails under
+// --read-only or a read-only context, asks for confirmation on a protected context, and leaves a mark in the
+// undo journal. A command that writes only with a certain flag calls it when that flag is set.
+func (a *App) CheckWritable(cmd *cobra.Command) error {
+	g, err := a.OpenGate(cmd)
+	if err != nil {
+		return err
+	}
+	g.Confirmed = g.Confirmed || spec.Has(cmd, spec.AsksItself)
+	if spec.Has(cmd, spec.OnlyHolds) {
+		err = g.Admit()
+	} else {
+		a.Line.unsaved, err = g.Unsaved()
+	}
+	a.Line.confirmed = g.Confirmed
+	return err
+}
+
+// SaveForeignValue journals a value that a recipe did not write but is about to delete or replace. See
+// [mutation.Mark.SaveForeignValue].
+func (a *App) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
+	return a.Line.unsaved.SaveForeignValue(ctx, conn, path, next, isOwn)
+}
+
+// finishUnsaved removes the command's journal mark if err shows that nothing was written.
+func (a *App) finishUnsaved(err error) {
+	if _, misused := errors.AsType[*UsageError](err); misused {
+		err = ops.ErrBadArguments
+	}
+	if a.Line.unsaved != nil {
+		a.Line.unsaved.Done(err)
+	}
+}
+
+// WriteUnsaved runs one write of a command stream under the safeguards, without saving the old state for
+// undo. It never prompts, because stdin carries the following commands.
+func (a *App) WriteUnsaved(write func() error) error {
+	g, err := a.LineGate()
+	if err != nil {
+		return err
+	}
+	g.Ask = nil
+	mark, err := g.Unsaved()
+	if err != nil {
+		return err
+	}
+	err = write()
+	mark.Done(err)
+	return err
+}
+
+// OnEnsemble returns an App for the servers that an earlier command used. It prefers that command's context,
+// which has the credentials and safeguards, provided the context still points to the same servers.
+func (a *App) OnEnsemble(ctx context.Context, servers, contextName string) *App {
+	candidates := []*App{a}
+	if contextName != "" {
+		candidates = []*App{a.InContext(contextName), a}
+	}
+	for _, other := range candidates {
+		if t, err := other.Target(ctx); err == nil && t.String() == servers {
+			return other
+		}
+	}
+	return onEnsemble(a, Ensemble{Servers: servers})
+}

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
+)
+
+// parseLine translates zkCli.sh and Unix tool syntax in words and tokenizes the result. If the translation
+// finds unsupported syntax, the error is deferred to the command's argument check.
+func (a *App) parseLine(root *cobra.Command, words []string) token.Line {
+	rewritten, err := zkcompat.Rewrite(root, words)
+	a.showEquivalent(rewritten)
+	read := token.Read(root, rewritten.Words)
+	if refusal, ok := errors.AsType[*unixcompat.UnsupportedError](err); ok {
+		read.Tokens = token.Read(root, words).Tokens // still needed to honour -o and to complete flag values
+		read.Command.Args = func(cmd *cobra.Command, _ []string) error {
+			return &Failure{Op: CommandName(cmd), Err: &UsageError{Reason: refusal.Reason, Hint: refusal.Hint}}
+		}
+	}
+	return read
+}
+
+// showEquivalent tells a user at a terminal the zooctl equivalent of a zkCli.sh command, once per shell.
+func (a *App) showEquivalent(r zkcompat.Rewritten) {
+	if r.Form == "" || !a.CanPrompt() || a.Shell.shownForms[r.Form] {
+		return
+	}
+	if a.Shell.shownForms == nil {
+		a.Shell.shownForms = make(map[string]bool)
+	}
+	a.Shell.shownForms[r.Form] = true
+	a.Notice(r.Typed + " is a command of zkCli.sh; zooctl's own is '" + r.Form + "'")
+}
+
+// wordsForCobra parses the command line and returns the arguments to pass to cobra.
+func (a *App) wordsForCobra(root *cobra.Command) []string {
+	words := a.Line.Words
+	if last := len(words) - 1; last > 0 && (words[0] == cobra.ShellCompRequestCmd || words[0] == cobra.ShellCompNoDescRequestCmd) {
+		a.Line.parsed = a.parseLine(root, words[1:last]) // the last word is incomplete, so it is not translated
+		return append(words[:1:1], a.wordsToComplete(root, words[last])...)
+	}
+	a.Line.parsed = a.parseLine(root, words)
+	a.Line.Words = a.Line.parsed.Words
+	return a.Line.parsed.ForCobra()
+}
+
+// checkRepeatedFlags detects single-valued flags that were given different values. For a [spec.Gated]
+// command, it rejects flags that determine what is changed. Otherwise the last value wins, with a warning,
+// because a shell alias may have supplied the first as a default.
+func (a *App) checkRepeatedFlags(cmd *cobra.Command) error {
+	if cmd.DisableFlagParsing || cmd != a.Line.parsed.Command {
+		return nil
+	}
+	for _, name := range a.Line.parsed.Repeated() {
+		global := cmd.Root().PersistentFlags().Lookup(name) != nil
+		if spec.Has(cmd, spec.Gated) && (!global || slices.Contains([]string{"servers", "cluster", "context", "read-only"}, name)) {
+			return UsageErrorf(cmd, "--%s is given twice, with different values: give it once", name)
+		}
+		a.Warn(Label(CommandName(cmd), "") + "--" + name + " is given twice; only the last value counts")
+	}
+	return nil
+}

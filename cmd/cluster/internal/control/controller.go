@@ -1,0 +1,149 @@
+// Package control implements the JSON Lines protocol of 'zooctl cluster control', which test frameworks use
+// to start ensembles and inject faults. See docs/control.md.
+package control
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"runtime/debug"
+	"sync"
+
+	"github.com/zooctl/zooctl/cmd/internal/data/seed"
+	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// protocolVersion changes only if an existing client would break. Adding operations or fields does not change
+// it.
+const protocolVersion = 1
+
+// maxLine limits a request, in bytes.
+const maxLine = 64 << 10
+
+// Options holds the dependencies that the command passes to [Serve].
+type Options struct {
+	Getenv    func(string) string
+	Variables []string                                         // environment variables to set to the connection string
+	Records   func([]traffic.Event) ([]json.RawMessage, error) // encodes events like 'proxy -o json'
+	OpenSeed  func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error)
+}
+
+// controller holds the protocol state. It is owned by the goroutine that runs [Serve], which executes
+// requests in order.
+type controller struct {
+	Options
+
+	replies   chan fields
+	waits     sync.WaitGroup
+	waitSlots chan struct{}
+
+	ensembles table[*ensemble]
+	scopes    table[*scope]
+	faults    table[*scopeRule]
+}
+
+// fields is a JSON object.
+type fields map[string]any
+
+// Serve reads requests from in and writes replies to out, until EOF or until the context is cancelled. It
+// then removes all ensembles that the requests started.
+func Serve(parent context.Context, in io.Reader, out io.Writer, o Options) error {
+	ctx, cancel := context.WithCancelCause(parent)
+	defer cancel(nil)
+	d := &controller{Options: o, replies: make(chan fields), waitSlots: make(chan struct{}, maxWaits)}
+	written := make(chan struct{})
+	go func() { // exits when replies is closed or a write fails
+		defer close(written)
+		if err := writeLines(out, d.replies); err != nil {
+			cancel(err)
+		}
+	}()
+	d.send(ctx, fields{"protocol": protocolVersion, "version": version()})
+	err := d.answerLines(ctx, in)
+	for _, s := range d.scopes.items {
+		s.cancelWaits(errClosed)
+	}
+	removal := d.removeEnsembles(context.WithoutCancel(ctx))
+	d.waits.Wait()
+	close(d.replies)
+	select {
+	case <-written:
+	case <-ctx.Done(): // the client may have stopped reading
+	}
+	return cmp.Or(context.Cause(ctx), err, removal)
+}
+
+func version() string {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Version != "" && info.Main.Version != "(devel)" {
+		return info.Main.Version
+	}
+	return "dev"
+}
+
+// answerLines handles requests until EOF, and then returns nil. Reads from in must unblock when ctx is
+// cancelled.
+func (d *controller) answerLines(ctx context.Context, in io.Reader) error {
+	lines := bufio.NewReaderSize(in, maxLine+1)
+	for ctx.Err() == nil {
+		line, err := lines.ReadSlice('\n')
+		if errors.Is(err, bufio.ErrBufferFull) {
+			d.reply(ctx, leadingID(line), nil, usageErrorf("the line has more than %d bytes", maxLine))
+			for errors.Is(err, bufio.ErrBufferFull) {
+				_, err = lines.ReadSlice('\n')
+			}
+		} else if len(line) > 0 && ctx.Err() == nil {
+			d.answer(ctx, bytes.TrimPrefix(line, []byte("\ufeff")))
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *controller) answer(ctx context.Context, line []byte) {
+	r, err := parseRequest(line)
+	var result fields
+	if err == nil {
+		result, err = operations[r.Op].run(d, ctx, r)
+	}
+	if !errors.Is(err, errRepliesLater) {
+		d.reply(ctx, r.ID, result, err)
+	}
+}
+
+func (d *controller) reply(ctx context.Context, id json.RawMessage, result fields, err error) {
+	if err != nil {
+		result = fields{"error": toReplyError(err)}
+	} else if result == nil {
+		result = fields{}
+	}
+	result["id"] = id
+	d.send(ctx, result)
+}
+
+func (d *controller) send(ctx context.Context, line fields) {
+	select {
+	case d.replies <- line:
+	case <-ctx.Done():
+	}
+}
+
+func writeLines(out io.Writer, lines <-chan fields) error {
+	encoder := json.NewEncoder(out)
+	encoder.SetEscapeHTML(false)
+	for line := range lines {
+		if err := encoder.Encode(line); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,39 @@
+package cluster
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// unselectedMarker is a marker file in the directory of a cluster started with 'up --unique' but without '-o
+// env'. Such a cluster is neither the default nor selected by environment variables, but the script that
+// started it may wrongly assume that later commands go to it.
+const unselectedMarker = "unchosen"
+
+func markUnselected(s localcluster.Status) error {
+	return os.WriteFile(filepath.Join(s.Dir, unselectedMarker), nil, 0o600)
+}
+
+// newerUnselected returns the name of a cluster with an unselectedMarker that was started after c became the
+// default. It returns "" if there is none, or if c was selected explicitly rather than by default.
+func newerUnselected(a *cli.App, c *localcluster.Cluster, name string) string {
+	variables := a.Shell.Getenv("ZOOCTL_SERVERS") + a.Shell.Getenv("ZOOCTL_CLUSTER") + a.Shell.Getenv("ZOOCTL_CONTEXT")
+	if variables != "" || a.Line.Ensemble.Count() > 0 || a.Shell.Interactive {
+		return ""
+	}
+	if current, err := a.Dirs().Current(); err == nil && !current.IsZero() && current.Cluster != name { // c was selected in zooctl's shell
+		return ""
+	}
+	chosenAt := a.Dirs().ChosenAt()
+	all := filepath.Dir(c.Folder())
+	clusters, _ := os.ReadDir(all) // if this directory is missing, c is gone too
+	for _, other := range clusters {
+		if mark, err := os.Stat(filepath.Join(all, other.Name(), unselectedMarker)); err == nil && mark.ModTime().After(chosenAt) {
+			return other.Name()
+		}
+	}
+	return ""
+}

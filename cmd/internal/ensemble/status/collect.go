@@ -1,0 +1,132 @@
+package status
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Report is the state of the recipes at and below a path.
+type Report struct {
+	Time   time.Time    // on the local clock
+	Jobs   []Recipe     // sorted by path
+	Unread ops.Failures // unreadable znodes, sorted by path; they may hide recipes
+}
+
+// parallelRecipes is the number of recipes that are read at a time.
+const parallelRecipes = 16
+
+// Collect reads the recipes at and below root. If limit is positive, a recipe is marked stuck or overdue when
+// a client, an item or its last success is older than limit.
+func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Duration) (*Report, error) {
+	if err := conn.Sync(ctx, root); err != nil { // a server that has lost its quorum shows holders that are gone
+		return nil, err
+	}
+	f := finder{conn: conn, candidates: make(map[candidate]bool)}
+	if err := f.checkSiblings(ctx, root); err != nil {
+		return nil, err
+	}
+	missing := f.walk(ctx, root)
+	if missing != nil && !errors.Is(missing, ops.ErrNoNode) {
+		return nil, missing
+	}
+	report := &Report{Unread: f.unread}
+	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
+		return nil, err
+	}
+	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // an idle lock may exist only as run records in sibling znodes
+		return nil, missing
+	}
+	report.Time = time.Now()
+	report.sortAndDeduplicate()
+	for i := range report.Jobs {
+		report.Jobs[i].markIfStuck(report.Time, limit)
+	}
+	return report, nil
+}
+
+// read reads the candidates and adds the real recipes to the report.
+func (r *Report) read(ctx context.Context, conn *ops.Conn, candidates []candidate) error {
+	var results, bulk sync.Mutex
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelRecipes)
+	for _, p := range candidates {
+		group.Go(func() error {
+			reader := reader{ctx: ctx, conn: conn, bulk: &bulk}
+			recipe := reader.recipe(p)
+			results.Lock()
+			defer results.Unlock()
+			r.Unread = append(r.Unread, reader.unread...)
+			if recipe != nil {
+				r.Jobs = append(r.Jobs, *recipe)
+			}
+			return reader.err
+		})
+	}
+	return group.Wait()
+}
+
+// recipe reads a candidate. It returns nil if the names only resemble a recipe, or if the last client has
+// left.
+func (r *reader) recipe(p candidate) *Recipe {
+	var recipe *Recipe
+	switch p.kind {
+	case recipelayout.Lock, recipelayout.Election:
+		recipe = r.lock(p.path, p.kind)
+	case recipelayout.Semaphore:
+		recipe = r.semaphore(p.path)
+	case recipelayout.Once:
+		recipe = r.once(p.path)
+	case recipelayout.Queue:
+		recipe = r.queue(p.path)
+	case recipelayout.Pool:
+		recipe = r.pool(p.path)
+	case recipelayout.Shards:
+		recipe = r.shards(p.path)
+	case recipelayout.Barrier:
+		recipe = r.barrier(p.path)
+	case recipelayout.Latch:
+		recipe = r.latch(p.path)
+	case recipelayout.Group:
+		recipe = r.group(p.path)
+	}
+	if recipe == nil {
+		return nil
+	}
+	recipe.Path = p.path
+	recipe.Kind = cmp.Or(recipe.Kind, p.kind)
+	if len(r.unread) > 0 && recipe.State != Blocked {
+		recipe.State = Unknown
+	}
+	return recipe
+}
+
+func (j *Recipe) key() candidate { return candidate{j.Path, j.Kind} }
+
+func byPathAndKind(a, b Recipe) int {
+	return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Kind, b.Kind))
+}
+
+// sortAndDeduplicate sorts the report and removes duplicates.
+func (r *Report) sortAndDeduplicate() {
+	waiters := make(map[candidate]bool) // a semaphore's wait queue is also detected as a lock
+	for _, j := range r.Jobs {
+		if j.Kind == recipelayout.Semaphore {
+			waiters[candidate{ops.Join(j.Path, recipelayout.PermitWaiters), recipelayout.Lock}] = true
+		}
+	}
+	r.Jobs = slices.DeleteFunc(r.Jobs, func(j Recipe) bool { return waiters[j.key()] })
+	slices.SortFunc(r.Jobs, byPathAndKind)
+	r.Jobs = slices.CompactFunc(r.Jobs, func(a, b Recipe) bool { return a.key() == b.key() })
+	slices.SortFunc(r.Unread, func(a, b *ops.Error) int { return cmp.Compare(a.Path, b.Path) })
+	r.Unread = slices.CompactFunc(r.Unread, func(a, b *ops.Error) bool { return a.Path == b.Path })
+}

@@ -1,0 +1,152 @@
+// Package status finds the recipes (locks, queues, elections and so on) below a path and reports their state.
+// It never writes.
+package status
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// State is a one-word summary of a recipe's state.
+type State string
+
+// The states.
+const (
+	Idle    State = "idle"    // no client or item
+	Held    State = "held"    // a lock or semaphore has a holder
+	Led     State = "led"     // an election has a leader
+	Waiting State = "waiting" // clients or items wait, and nothing runs
+	Running State = "running" // items, tasks or a barrier round are in progress
+	Open    State = "open"    // a latch has opened
+	Active  State = "active"  // a group or shard set has members
+	Done    State = "done"    // the last run has succeeded
+	Tried   State = "tried"   // the last run is still running, or its machine has died
+	Failed  State = "failed"  // the last finished run failed
+	Blocked State = "blocked" // clients wait for a znode that no session owns
+	Stuck   State = "stuck"   // a client or an item is older than the limit
+	Overdue State = "overdue" // the last success is older than the limit
+	Unknown State = "unknown" // a part cannot be read
+	Gone    State = "gone"    // the znodes were deleted; reported only by Changes
+)
+
+// Recipe is the status of one lock, queue, election or other recipe.
+type Recipe struct {
+	Path    string            `json:"path"`
+	Kind    recipelayout.Kind `json:"kind"`
+	State   State             `json:"state"`
+	Trouble string            `json:"trouble,omitempty"` // why it is blocked, stuck, failed or overdue
+
+	Holders Metric[[]Client]  `json:"holders,omitzero"` // lock or permit holders, or the leader
+	Members Metric[[]Client]  `json:"members,omitzero"`
+	Since   Metric[time.Time] `json:"since,omitzero"`  // start time of the oldest holder, running item, round or closed latch
+	Oldest  Metric[time.Time] `json:"oldest,omitzero"` // arrival time of the first waiter or the oldest backlog item
+	Waiters Metric[int]       `json:"waiters,omitzero"`
+	Permits Metric[int]       `json:"permits,omitzero"`
+	Needed  Metric[int]       `json:"needed,omitzero"` // members or hits needed to open a barrier or latch
+	Hits    Metric[int]       `json:"hits,omitzero"`
+	Backlog Metric[int]       `json:"backlog,omitzero"` // items that are neither running nor delayed
+	Running Metric[int]       `json:"running,omitzero"`
+	Delayed Metric[int]       `json:"delayed,omitzero"`
+	Done    Metric[int]       `json:"done,omitzero"`
+	Dead    Metric[int]       `json:"dead,omitzero"`
+	Workers Metric[int]       `json:"workers,omitzero"`
+	Failing Metric[[]Client]  `json:"failing,omitzero"` // workers that are backing off after failures
+	Keys    Metric[int]       `json:"keys,omitzero"`    // shard keys that are held by a member
+
+	Success Metric[time.Time] `json:"last_success,omitzero"`  // start of the last successful --once or --once-per run
+	By      string            `json:"by,omitempty"`           // the client of that run
+	Tried   Metric[time.Time] `json:"tried,omitzero"`         // start of the first attempt after that run
+	Failure *Failure          `json:"last_failure,omitempty"` // the latest failed attempt after that run
+	Locks   []string          `json:"locks,omitempty"`        // lock paths, if the run held several
+	Final   bool              `json:"final,omitempty"`        // no further run is due
+}
+
+// Failure describes a failed run.
+type Failure struct {
+	At     time.Time `json:"at"`
+	Who    string    `json:"who"`
+	Reason string    `json:"reason"`
+}
+
+// Client is a holder, a leader or a member.
+type Client struct {
+	Who     string    `json:"who"`
+	Since   time.Time `json:"since"`             // when it created its znode
+	Session string    `json:"session,omitempty"` // "" for a persistent znode
+}
+
+// maxName limits the length of a client's name in bytes. The name is a znode value, in which other libraries
+// store arbitrary data.
+const maxName = 200
+
+func newClient(who string, stat ops.Stat) Client {
+	c := Client{Who: clientName(who), Since: created(stat)}
+	if stat.EphemeralOwner != 0 {
+		c.Session = fmt.Sprintf("0x%x", uint64(stat.EphemeralOwner))
+	}
+	return c
+}
+
+func clientName(who string) string {
+	if len(who) > maxName {
+		who = who[:maxName] + "…"
+	}
+	return strings.ToValidUTF8(who, "\uFFFD")
+}
+
+func created(stat ops.Stat) time.Time { return stat.Created().UTC() }
+
+// Metric is a value that is known, unknown, or not applicable to the recipe. The zero Metric is not
+// applicable.
+type Metric[T any] struct {
+	value          T
+	applies, known bool
+}
+
+// Known returns a Metric with a known value.
+func Known[T any](value T) Metric[T] { return Metric[T]{value, true, true} }
+
+func unknown[T any]() Metric[T] { return Metric[T]{applies: true} }
+
+// knownIf returns a Metric that is unknown unless ok.
+func knownIf[T any](value T, ok bool) Metric[T] {
+	if !ok {
+		return unknown[T]()
+	}
+	return Known(value)
+}
+
+// timeIf is like knownIf, but treats a known zero time as not applicable.
+func timeIf(t time.Time, ok bool) Metric[time.Time] {
+	if ok && t.IsZero() {
+		return Metric[time.Time]{}
+	}
+	return knownIf(t.UTC(), ok)
+}
+
+// Get returns the value and whether it is known.
+func (f Metric[T]) Get() (T, bool) { return f.value, f.known }
+
+// IsZero reports whether the metric is not applicable.
+func (f Metric[T]) IsZero() bool { return !f.applies }
+
+// MarshalJSON writes null for an unknown metric.
+func (f Metric[T]) MarshalJSON() ([]byte, error) {
+	if !f.known {
+		return []byte("null"), nil
+	}
+	return json.Marshal(f.value)
+}
+
+// earlier returns the earlier of two times, ignoring a zero time.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
+		return b
+	}
+	return a
+}

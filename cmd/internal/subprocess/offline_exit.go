@@ -1,0 +1,98 @@
+package subprocess
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// offlineExitDelay is how long an exiting command waits for a server. Most leader elections take less time.
+const offlineExitDelay = 2 * time.Second
+
+// OfflineExit lets an interrupted command exit when no server is reachable. It closes the session locally so
+// that cleanup does not wait for a server; the ephemeral znodes disappear when the session expires. It keeps
+// the session while a job runs and needs its lease, or while a job's result has yet to reach a server.
+type OfflineExit struct {
+	// Begin signals that the command should exit. It is also called when a signal interrupts a job.
+	Begin func()
+	begun chan struct{}
+
+	mu     sync.Mutex
+	conn   *ops.Conn
+	jobs   int
+	outage <-chan struct{} // set if a job finished during an outage; closed when the connection state changes
+}
+
+// NewOfflineExit returns an OfflineExit for one command invocation.
+func NewOfflineExit() *OfflineExit {
+	begun := make(chan struct{})
+	return &OfflineExit{Begin: sync.OnceFunc(func() { close(begun) }), begun: begun}
+}
+
+// Watch starts monitoring the command's new session. Cancelling ctx has the same effect as Begin.
+func (d *OfflineExit) Watch(ctx context.Context, conn *ops.Conn) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.conn = conn
+	go d.closeIfUnreachable(ctx, conn) // runs until the session ends
+}
+
+func (d *OfflineExit) closeIfUnreachable(ctx context.Context, conn *ops.Conn) {
+	select {
+	case <-ctx.Done():
+	case <-d.begun:
+	case <-conn.Lost():
+		return
+	}
+	every := time.NewTicker(offlineExitDelay)
+	defer every.Stop()
+	for {
+		select {
+		case <-conn.Lost():
+			return
+		case <-every.C:
+			if !conn.Connected() && !d.needsSession() {
+				_ = conn.Close() // the servers will expire the session
+			}
+		}
+	}
+}
+
+func (d *OfflineExit) needsSession() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.jobs > 0 || (d.outage != nil && !isClosed(d.outage))
+}
+
+// JobStarts counts a running job. Use it as the OnStart callback of a runner.Command.
+func (d *OfflineExit) JobStarts() (onEnd func(interrupted bool, err error)) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.jobs++
+	return d.jobHasEnded
+}
+
+func (d *OfflineExit) jobHasEnded(interrupted bool, err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.jobs--
+	switch {
+	case interrupted:
+		d.Begin()
+	case err == nil && d.conn != nil:
+		if changed := d.conn.Changed(); !d.conn.Connected() {
+			d.outage = changed
+		}
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

@@ -1,0 +1,54 @@
+package subprocess
+
+import (
+	"os"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// SignalExit is a keyboard signal that this program re-raises after cleaning up. After a normal exit, a shell
+// would assume that the signal was handled and continue its script. The zero value means a normal exit.
+type SignalExit struct {
+	Signal syscall.Signal
+	Group  bool // only the job received the signal, so send it to this program's process group too
+}
+
+// ExitForSignal returns how to exit after signal s interrupted this program.
+func ExitForSignal(s syscall.Signal) SignalExit {
+	if s != syscall.SIGINT && s != syscall.SIGQUIT {
+		return SignalExit{}
+	}
+	return SignalExit{Signal: s}
+}
+
+// ExitForOutcome returns how to exit after a job finished with outcome o.
+func ExitForOutcome(o runner.Outcome) SignalExit {
+	switch {
+	case o.Typed || o.Forwarded:
+		return SignalExit{Signal: o.Signal, Group: o.Typed}
+	case o.Caught != 0 && sharesTerminalWithCaller(): // otherwise the command's exit code is more useful
+		return SignalExit{Signal: o.Caught, Group: o.CaughtAlone}
+	}
+	return SignalExit{}
+}
+
+// Raise terminates this program with the signal. It returns only if no signal is set or the signal has no
+// effect.
+func (d SignalExit) Raise() {
+	if d.Signal == 0 {
+		return
+	}
+	if d.Group {
+		signalOwnGroup(d.Signal)
+	}
+	ownprocess.Raise(d.Signal)
+}
+
+// Kill kills this program at once. Its watchdogs terminate its jobs and close its sessions.
+func Kill() {
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		_ = self.Kill() // a container's PID 1 cannot kill itself, and exits normally instead
+	}
+}

@@ -1,0 +1,228 @@
+package repl
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/children"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/shell"
+)
+
+const (
+	// listTimeout bounds the time that a list of children may take.
+	listTimeout = 10 * time.Second
+	// listIdle is how long the watches are kept after completion last used them.
+	listIdle = time.Minute
+	// maxLists is the largest number of watches.
+	maxLists = 64
+)
+
+// childCache caches child lists for completion. Each list is invalidated by a watch. The cache uses its own
+// session, so that closing the session removes all watches at once.
+type childCache struct {
+	screen suggestionView
+	idle   time.Duration
+
+	mu           sync.Mutex
+	chosen       cli.Ensemble
+	secrets      map[string][]byte // the secrets that the session was opened with
+	session      *listSession      // nil until one is needed
+	lists        map[string]*znodeList
+	last         *znodeList // the most recently requested list
+	descriptions descriptions
+	timer        *time.Timer // closes the session when it is idle
+	wg           sync.WaitGroup
+}
+
+// suggestionView is the part of the shell that displays suggestions.
+type suggestionView interface {
+	Renew() // the suggestions have changed
+	Hide()  // the suggestions are no longer watched
+}
+
+// znodeList is the children of one znode.
+type znodeList struct {
+	ready chan struct{} // closed once names and err are set
+	names []string      // sorted
+	err   error
+}
+
+// listSession is the session for completion, which may still be connecting.
+type listSession struct {
+	ctx    context.Context // cancelling it closes the session
+	cancel context.CancelFunc
+	open   chan struct{} // closed when conn or err is set
+	conn   *ops.Conn
+	err    error
+}
+
+func newChildCache(s suggestionView) *childCache { return &childCache{screen: s, idle: listIdle} }
+
+// children returns the sorted child names of path. On a cache miss it calls [shell.Later] before blocking, so
+// that the editor does not wait.
+func (z *childCache) children(ctx context.Context, a *cli.App, path string) ([]string, error) {
+	l, err := z.list(a, path)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-l.ready:
+		return l.names, l.err
+	default:
+		shell.Later(ctx)
+	}
+	select {
+	case <-l.ready:
+		return l.names, l.err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+// list returns the cache entry for path, which may still be loading.
+func (z *childCache) list(a *cli.App, path string) (*znodeList, error) {
+	chosen, err := a.ChosenEnsemble()
+	if err != nil {
+		return nil, err
+	}
+	z.mu.Lock()
+	defer z.mu.Unlock()
+	secrets := a.Shell.TypedSecrets()
+	if chosen != z.chosen || !maps.EqualFunc(secrets, z.secrets, bytes.Equal) || (z.lists[path] == nil && len(z.lists) >= maxLists) {
+		z.drop()
+		z.chosen, z.secrets = chosen, secrets
+	}
+	l := z.lists[path]
+	if l == nil {
+		l = &znodeList{ready: make(chan struct{})}
+		if z.lists == nil {
+			z.lists = make(map[string]*znodeList)
+		}
+		z.lists[path] = l
+		s := z.connect(a)
+		z.wg.Go(func() { z.follow(s, path, l) }) // exits when the list is invalidated
+	}
+	z.last = l
+	if z.timer == nil {
+		z.timer = time.AfterFunc(z.idle, z.expire)
+	} else {
+		z.timer.Reset(z.idle)
+	}
+	return l, nil
+}
+
+// connect returns the session, which may still be opening. The caller holds mu.
+func (z *childCache) connect(a *cli.App) *listSession {
+	if z.session != nil {
+		return z.session
+	}
+	s := &listSession{open: make(chan struct{})}
+	s.ctx, s.cancel = context.WithCancel(context.Background())
+	z.session = s
+	own := *a        // copy, because the session outlives this completion request
+	z.wg.Go(func() { // exits when the session is closed or lost
+		s.conn, s.err = own.Keep(s.ctx, false).Open(s.ctx)
+		close(s.open)
+		if s.err == nil {
+			select {
+			case <-s.ctx.Done():
+			case <-s.conn.Lost():
+			}
+			_ = s.conn.Close() // it has no ephemeral znodes
+		}
+		z.mu.Lock()
+		defer z.mu.Unlock()
+		if z.session == s {
+			z.drop()
+		}
+	})
+	return s
+}
+
+// follow reads a list, and forgets it when it changes.
+func (z *childCache) follow(s *listSession, path string, l *znodeList) {
+	<-s.open // the dial has its own timeout and is cancelled with the session
+	ctx, cancel := context.WithCancelCause(s.ctx)
+	defer cancel(nil)
+	// Apply the timeout only to the read. A deadline on ctx would also cancel the watch.
+	timeout := time.AfterFunc(listTimeout, func() { cancel(context.DeadlineExceeded) })
+	list, err := s.read(ctx, path)
+	timeout.Stop()
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	l.names = list.Names
+	l.err = err
+	close(l.ready)
+	if err == nil {
+		select {
+		case <-list.Stale():
+		case <-ctx.Done():
+		}
+	}
+	z.mu.Lock()
+	if z.lists[path] == l {
+		delete(z.lists, path)
+	}
+	shown := z.last == l
+	z.mu.Unlock()
+	if err == nil && shown && await.Pause(s.ctx, list.Cooldown()) {
+		z.screen.Renew()
+	}
+}
+
+// read lists and watches the children of path. It syncs first, so the list reflects earlier writes from other
+// sessions even on a lagging server.
+func (s *listSession) read(ctx context.Context, path string) (children.List, error) {
+	if s.err != nil {
+		return children.List{}, s.err
+	}
+	if err := s.conn.Sync(ctx, path); err != nil {
+		return children.List{}, err
+	}
+	return children.Watch(ctx, s.conn, path)
+}
+
+// drop closes the session and clears the cache. The caller holds mu.
+func (z *childCache) drop() {
+	if z.session != nil {
+		z.session.cancel()
+	}
+	z.session = nil
+	z.lists = nil
+	z.descriptions = descriptions{}
+}
+
+// renew clears the cache and refreshes the suggestions after an outage. Pending reads are restarted, because
+// they may be about to time out.
+func (z *childCache) renew() {
+	z.mu.Lock()
+	z.drop()
+	z.mu.Unlock()
+	z.screen.Renew()
+}
+
+// expire clears the idle cache and hides the suggestions.
+func (z *childCache) expire() {
+	z.mu.Lock()
+	z.drop()
+	z.mu.Unlock()
+	z.screen.Hide()
+}
+
+// close closes the session and waits for all goroutines.
+func (z *childCache) close() {
+	z.mu.Lock()
+	if z.timer != nil {
+		z.timer.Stop()
+	}
+	z.drop()
+	z.mu.Unlock()
+	z.wg.Wait()
+}

@@ -1,0 +1,173 @@
+package repl
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/palette"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	// probeTimeout limits a request for the ensemble's state.
+	probeTimeout = 2 * time.Second
+	// probeInterval is the interval between such requests while disconnected.
+	probeInterval = 500 * time.Millisecond
+	// maxListed is the maximum number of lost znodes listed in a message.
+	maxListed = 10
+)
+
+// sessionReporter reports session events of a shell, above the input line.
+type sessionReporter struct {
+	out         io.Writer
+	label       string // begins each line
+	onReconnect func() // called when servers answer again
+	ctx         context.Context
+	cancel      context.CancelFunc
+
+	mu  sync.Mutex
+	ran chan struct{} // closed when a line has run, which may have made ephemeral znodes
+	wg  sync.WaitGroup
+}
+
+func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *sessionReporter {
+	n := &sessionReporter{out: out, label: "zooctl:", onReconnect: onReconnect, ran: make(chan struct{})}
+	if colour {
+		n.label = palette.Warning.Paint(n.label)
+	}
+	n.ctx, n.cancel = context.WithCancel(context.Background())
+	return n
+}
+
+// lineRan triggers a new lookup of the sessions' ephemeral znodes.
+func (n *sessionReporter) lineRan() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	close(n.ran)
+	n.ran = make(chan struct{})
+}
+
+func (n *sessionReporter) nextRun() <-chan struct{} {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.ran
+}
+
+// close stops the reports.
+func (n *sessionReporter) close() {
+	n.cancel()
+	n.wg.Wait()
+}
+
+// opened follows a new session.
+func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
+	c, err := a.DialConfig(n.ctx, 0)
+	if err != nil {
+		return // unlikely: the session was just opened with these settings
+	}
+	n.wg.Go(func() { n.follow(c, conn) }) // exits when the session is lost or the reporter is closed
+}
+
+// follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
+func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
+	var ephemerals []string
+	reportedReason := "" // why no server is connected
+	for {
+		changed, ran := conn.Changed(), n.nextRun()
+		var again <-chan time.Time
+		switch {
+		case conn.Err() != nil:
+			if errors.Is(conn.Err(), ops.ErrSessionExpired) {
+				n.print("the session was lost" + describeLost(ephemerals) + "; the next command starts a new one")
+				n.onReconnect()
+			}
+			return
+		case conn.Connected():
+			if reportedReason != "" {
+				n.print("connected to " + conn.Server())
+				n.onReconnect()
+				reportedReason = ""
+			}
+			ephemerals = n.ephemerals(conn, ephemerals)
+		default:
+			if why := n.whyNoQuorum(c); why != "" && why != reportedReason && !conn.Connected() {
+				n.print(why)
+				reportedReason = why
+			}
+			again = time.After(probeInterval)
+		}
+		select {
+		case <-changed:
+		case <-ran:
+		case <-again:
+		case <-n.ctx.Done():
+			return
+		}
+	}
+}
+
+func (n *sessionReporter) print(text string) {
+	fmt.Fprintln(n.out, n.label, render.Escape(text)) // the terminal may be gone
+}
+
+// ephemerals returns the ephemeral znodes of a session, or the last known ones if no server answers.
+func (n *sessionReporter) ephemerals(conn *ops.Conn, known []string) []string {
+	ctx, cancel := context.WithTimeout(n.ctx, probeTimeout)
+	defer cancel()
+	all, err := conn.Ephemerals(ctx)
+	if err != nil {
+		return known
+	}
+	return all
+}
+
+// describeLost returns a message suffix that lists the lost ephemeral znodes, or "".
+func describeLost(ephemerals []string) string {
+	more := ""
+	if n := len(ephemerals); n > maxListed {
+		more = fmt.Sprintf(" and %d more", n-maxListed)
+		ephemerals = ephemerals[:maxListed]
+	}
+	if len(ephemerals) == 0 {
+		return ""
+	}
+	return ", and with it the ephemeral " + strings.Join(ephemerals, ", ") + more
+}
+
+// whyNoQuorum probes all servers and describes the outage. It returns "" if any server may be serving
+// requests.
+func (n *sessionReporter) whyNoQuorum(c ops.Config) string {
+	ctx, cancel := context.WithTimeout(n.ctx, probeTimeout)
+	defer cancel()
+	failures := make([]error, len(c.Servers))
+	var wg sync.WaitGroup
+	for i, server := range c.Servers {
+		wg.Go(func() { _, failures[i] = ops.FourLetterWord(ctx, server, c.TLS, "srvr") })
+	}
+	wg.Wait()
+	var alone, silent []string
+	for i, err := range failures {
+		switch {
+		case errors.Is(err, ops.ErrNoQuorum):
+			alone = append(alone, c.Servers[i])
+		case err != nil && !errors.Is(err, ops.ErrWordNotAllowed):
+			silent = append(silent, c.Servers[i])
+		}
+	}
+	switch {
+	case n.ctx.Err() != nil || len(alone)+len(silent) < len(c.Servers):
+		return "" // cancelled, or at least one server is up
+	case len(alone) == 0:
+		return "not connected: no server answers at " + strings.Join(silent, ", ")
+	case len(silent) == 0:
+		return "the ensemble has no quorum: its servers do not find each other"
+	}
+	return "the ensemble has no quorum: no answer from " + strings.Join(silent, ", ")
+}

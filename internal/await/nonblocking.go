@@ -1,0 +1,18 @@
+package await
+
+import "context"
+
+type nonBlockingKey struct{}
+
+// NonBlocking returns a context in which an operation fails with reason instead of blocking, as --wait 0
+// requires. An expired context would not work, because it would also cancel the requests that check whether
+// waiting is necessary.
+func NonBlocking(ctx context.Context, reason error) context.Context {
+	return context.WithValue(ctx, nonBlockingKey{}, reason)
+}
+
+// WouldBlockError returns the error given to [NonBlocking], or nil if ctx allows waiting.
+func WouldBlockError(ctx context.Context) error {
+	reason, _ := ctx.Value(nonBlockingKey{}).(error)
+	return reason
+}

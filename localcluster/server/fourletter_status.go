@@ -1,0 +1,342 @@
+package server
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"math"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/localcluster/server/consensus"
+	"github.com/zooctl/zooctl/localcluster/server/tree"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// protocolVersion is the Apache ZooKeeper release whose protocol and four-letter words this server
+// implements. Clients read it from srvr and envi.
+const protocolVersion = "3.9.0"
+
+// version is the version in srvr, stat, mntr and envi. Clients parse it; some accept only letters, digits, dots
+// and dashes.
+func (s *Server) version() string {
+	layout := "2006-01-02 15:04 UTC"
+	if s.cfg.OldDates {
+		layout = "01/02/2006 15:04 UTC"
+	}
+	name := strings.ReplaceAll(cmp.Or(s.cfg.Version, "dev"), "+", "-")
+	return fmt.Sprintf("%s-zooctl-%s, built on %s", protocolVersion, name, buildTime().UTC().Format(layout))
+}
+
+// buildTime returns the commit time from the build information or, failing that, the executable's
+// modification time.
+func buildTime() time.Time {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, kv := range info.Settings {
+			if t, err := time.Parse(time.RFC3339, kv.Value); kv.Key == "vcs.time" && err == nil {
+				return t
+			}
+		}
+	}
+	if exe, err := os.Executable(); err == nil {
+		if st, err := os.Stat(exe); err == nil {
+			return st.ModTime()
+		}
+	}
+	return time.Unix(0, 0) // the file was deleted
+}
+
+// mode returns the server's role as srvr reports it.
+func (s *Server) mode(st *consensus.Status) string {
+	switch {
+	case s.isStandalone():
+		return "standalone"
+	case st.Leader == 0 && s.isReadOnly():
+		return modeReadOnly
+	case st.Role == "observer":
+		return "observer"
+	case st.Leader == st.ID:
+		return "leader"
+	}
+	return "follower"
+}
+
+func (s *Server) srvr(b *strings.Builder, _ *conn) {
+	fmt.Fprintf(b, "Zookeeper version: %s\n", s.version())
+	s.writeSrvrStats(b)
+}
+
+func (s *Server) stat(b *strings.Builder, requester *conn) {
+	fmt.Fprintf(b, "Zookeeper version: %s\nClients:\n", s.version())
+	for _, c := range s.oldestFirst() {
+		c.writeSummary(b, requester)
+		b.WriteString(")\n")
+	}
+	b.WriteString("\n")
+	s.writeSrvrStats(b)
+}
+
+func (s *Server) writeSrvrStats(b *strings.Builder) {
+	s.mu.RLock()
+	zxid, nodes := s.tree.LastZxid(), s.tree.NodeCount()
+	s.mu.RUnlock()
+	mode, lat := s.mode(s.status.Load()), s.stats.latency()
+	fmt.Fprintf(b, "Latency min/avg/max: %d/%s/%d\nReceived: %d\nSent: %d\nConnections: %d\nOutstanding: %d\nZxid: 0x%x\nMode: %s\nNode count: %d\n",
+		lat.Min.Milliseconds(), formatAverage(lat.Average()), lat.Max.Milliseconds(), s.stats.received.Load(), s.stats.sent.Load(),
+		len(s.clients()), s.outstanding(), zxid, mode, nodes)
+	if mode == "leader" {
+		fmt.Fprintf(b, "Proposal sizes last/min/max: %s\n", s.stats.proposals.load())
+	}
+}
+
+// formatAverage is d in milliseconds as Apache ZooKeeper writes an average: at most four
+// digits after the point, and at least one.
+func formatAverage(d time.Duration) string {
+	return formatDouble(float64(d) / float64(time.Millisecond))
+}
+
+func formatDouble(v float64) string {
+	text := strconv.FormatFloat(math.Round(v*10_000)/10_000, 'f', -1, 64)
+	if !strings.Contains(text, ".") {
+		text += ".0"
+	}
+	return text
+}
+
+// outstanding returns the number of requests queued on all connections.
+func (s *Server) outstanding() int {
+	n := 0
+	for _, c := range s.clients() {
+		n += c.queueLen()
+	}
+	return n
+}
+
+// oldestFirst returns the connections, ordered by age.
+func (s *Server) oldestFirst() []*conn {
+	cs := s.clients()
+	slices.SortFunc(cs, func(a, b *conn) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.nonce, b.nonce)) })
+	return cs
+}
+
+// interestOps returns the Java NIO interest set that Apache ZooKeeper shows for a connection: 0 for the
+// connection that sent the query, otherwise 1 (read).
+func (c *conn) interestOps(requester *conn) int {
+	if c == requester {
+		return 0
+	}
+	return 1
+}
+
+// writeSummary writes the part of a connection's line that stat and cons have in common.
+func (c *conn) writeSummary(b *strings.Builder, requester *conn) {
+	fmt.Fprintf(b, " /%s[%x](queued=%d,recved=%d,sent=%d", c.nc.RemoteAddr(), c.interestOps(requester), c.queueLen(), c.received.Load(), c.sent.Load())
+}
+
+func (s *Server) cons(b *strings.Builder, requester *conn) {
+	for _, c := range s.oldestFirst() {
+		c.writeSummary(b, requester)
+		if id := c.sid.Load(); id != 0 {
+			x := c.currentStats()
+			fmt.Fprintf(b, ",sid=0x%x,lop=%s,est=%d,to=%d", uint64(id), x.lastOp(), c.since.UnixMilli(), c.timeout.Load())
+			if x.cxid > 0 {
+				fmt.Fprintf(b, ",lcxid=0x%x", x.cxid-1)
+			}
+			fmt.Fprintf(b, ",lzxid=0x%x,lresp=%d,llat=%d,minlat=%d,avglat=%d,maxlat=%d", uint64(x.lastZxid()), x.at.Milliseconds(),
+				x.latency.Milliseconds(), x.min.Milliseconds(), x.average().Milliseconds(), x.max.Milliseconds())
+		}
+		b.WriteString(")\n")
+	}
+	b.WriteByte('\n')
+}
+
+// lastZxid returns the zxid in the last reply, or -1.
+func (x *connStats) lastZxid() int64 {
+	if x.count == 0 {
+		return -1
+	}
+	return x.zxid
+}
+
+// lastOp returns the abbreviation of Apache ZooKeeper for the last operation.
+func (x *connStats) lastOp() string {
+	if x.count == 0 {
+		return "NA"
+	}
+	switch x.op {
+	case wire.OpPing:
+		return "PING"
+	case wire.OpCreateSession:
+		return "SESS"
+	case wire.OpMulti:
+		return "MULT"
+	case wire.OpMultiRead:
+		return "MLTR"
+	case wire.OpCreate, wire.OpCreate2, wire.OpCreateTTL, wire.OpCreateContainer:
+		return "CREA"
+	case wire.OpDelete, wire.OpDeleteContainer:
+		return "DELE"
+	case wire.OpSetData:
+		return "SETD"
+	case wire.OpReconfig:
+		return "RECO"
+	case wire.OpSetACL:
+		return "SETA"
+	case wire.OpCloseSession:
+		return "CLOS"
+	case wire.OpSync:
+		return "SYNC"
+	case wire.OpExists:
+		return "EXIS"
+	case wire.OpGetData:
+		return "GETD"
+	case wire.OpSetWatches:
+		return "SETW"
+	case wire.OpSetWatches2:
+		return "STW2"
+	case wire.OpAddWatch:
+		return "ADDW"
+	case wire.OpGetACL:
+		return "GETA"
+	case wire.OpGetChildren, wire.OpGetChildren2:
+		return "GETC"
+	case wire.OpGetAllChildrenNumber:
+		return "GETACN"
+	case wire.OpCheckWatches:
+		return "CHKW"
+	case wire.OpRemoveWatches:
+		return "REMW"
+	case wire.OpWhoAmI:
+		return "HOMI"
+	case wire.OpGetEphemerals:
+		return "GETE"
+	}
+	return "NA"
+}
+
+// portOf returns the port of a listener, or -1 for none.
+func portOf(l net.Listener) int {
+	if l == nil {
+		return -1
+	}
+	_, port, _ := net.SplitHostPort(l.Addr().String()) // an address has a port, which is a number
+	n, _ := strconv.Atoi(port)
+	return n
+}
+
+func (s *Server) logDir() string { return cmp.Or(s.cfg.LogDir, s.cfg.DataDir) }
+
+func (s *Server) conf(b *strings.Builder, _ *conn) {
+	data, logs := s.cfg.DataDir, s.logDir()
+	row := func(key string, value any) { fmt.Fprintf(b, "%s=%v\n", key, value) }
+	row("clientPort", portOf(s.clientListener()))
+	row("secureClientPort", portOf(s.cfg.Secure))
+	row("dataDir", data)
+	row("dataDirSize", dirSize(data))
+	row("dataLogDir", logs)
+	row("dataLogSize", dirSize(logs))
+	row("tickTime", s.cfg.TickTime.Milliseconds())
+	row("maxClientCnxns", s.cfg.MaxConns)
+	row("minSessionTimeout", s.cfg.MinTimeout.Milliseconds())
+	row("maxSessionTimeout", s.cfg.MaxTimeout.Milliseconds())
+	row("clientPortListenBacklog", -1)
+	row("serverId", s.cfg.ID)
+	if s.isStandalone() {
+		return
+	}
+	me, _ := s.member(s.cfg.ID)
+	for _, x := range []struct{ key, addr string }{{"electionPort", me.Election}, {"quorumPort", me.Addr}} {
+		if _, port, err := net.SplitHostPort(x.addr); err == nil {
+			row(x.key, port)
+		}
+	}
+	row("peerType", map[bool]int{false: 0, true: 1}[me.Observer])
+	fmt.Fprintf(b, "membership: \n%s", s.config()) // no newline at the end, as in Apache ZooKeeper
+}
+
+// config returns the content of /zookeeper/config: a line for each server, and the version.
+func (s *Server) config() []byte {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if n := s.tree.Node(tree.ConfigPath); n != nil {
+		return n.Data()
+	}
+	return nil
+}
+
+// dirSize returns the size of all files below dir. It ignores files that it cannot read, since they were deleted
+// in between.
+func dirSize(dir string) int64 {
+	size := int64(0)
+	_ = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return nil
+		}
+		if info, err := d.Info(); err == nil && info.Mode().IsRegular() {
+			size += info.Size()
+		}
+		return nil
+	})
+	return size
+}
+
+func (s *Server) dirs(b *strings.Builder, _ *conn) {
+	fmt.Fprintf(b, "datadir_size: %d\nlogdir_size: %d\n", dirSize(s.cfg.DataDir), dirSize(s.logDir()))
+}
+
+// pair is one line of envi.
+type pair struct{ key, value string }
+
+// absent is Apache ZooKeeper's placeholder for a missing value.
+const absent = "<NA>"
+
+// environment returns the lines of envi. Properties that only a Java virtual machine has are absent.
+func (s *Server) environment() []pair {
+	host, _ := os.Hostname() // "" if unknown
+	home, _ := os.UserHomeDir()
+	dir, _ := os.Getwd()
+	var mem runtime.MemStats
+	runtime.ReadMemStats(&mem)
+	most := absent
+	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
+		most = fmt.Sprintf("%dMB", limit>>20)
+	}
+	return []pair{
+		{"zookeeper.version", s.version()}, {"host.name", cmp.Or(host, absent)},
+		{"java.version", absent}, {"java.vendor", absent}, {"java.home", absent}, {"java.class.path", absent}, {"java.library.path", absent},
+		{"java.io.tmpdir", os.TempDir()}, {"java.compiler", absent},
+		{"os.name", systemName()}, {"os.arch", runtime.GOARCH}, {"os.version", cmp.Or(systemVersion(), absent)},
+		{"user.name", cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME"), os.Getenv("USERNAME"), absent)},
+		{"user.home", cmp.Or(home, absent)}, {"user.dir", cmp.Or(dir, absent)},
+		{"os.memory.free", fmt.Sprintf("%dMB", (mem.HeapIdle-mem.HeapReleased)>>20)},
+		{"os.memory.max", most},
+		{"os.memory.total", fmt.Sprintf("%dMB", mem.Sys>>20)},
+	}
+}
+
+func (s *Server) envi(b *strings.Builder, _ *conn) {
+	b.WriteString("Environment:\n")
+	for _, p := range s.environment() {
+		fmt.Fprintf(b, "%s=%s\n", p.key, p.value)
+	}
+}
+
+// systemName returns the operating system name as Java reports it.
+func systemName() string {
+	switch runtime.GOOS {
+	case "linux":
+		return "Linux"
+	case "darwin":
+		return "Mac OS X"
+	case "windows":
+		return "Windows"
+	}
+	return runtime.GOOS
+}

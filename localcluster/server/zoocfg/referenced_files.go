@@ -1,0 +1,141 @@
+package zoocfg
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/auth/javaconf"
+)
+
+// readReferencedFiles reads the other files that make up the configuration.
+func (p *parser) readReferencedFiles() error {
+	for _, step := range []func() error{p.dynamicFile, p.myid, p.passwords, p.users} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dynamicFile reads the members from the dynamic configuration file.
+func (p *parser) dynamicFile() error {
+	name := p.cfg.DynamicFile
+	if name == "" {
+		return nil
+	}
+	content, err := p.in.Read(name)
+	if err != nil {
+		return p.errorAtKey("dynamicConfigFile", err)
+	}
+	props, err := Properties(content)
+	if err != nil {
+		return &Error{File: name, Line: lineOf(err), Reason: reasonOf(err)}
+	}
+	for _, prop := range lastOccurrences(props) {
+		if !isMembership(prop.Key) {
+			return &Error{File: name, Line: prop.Line, Reason: prop.Key + " is not allowed in a dynamic configuration"}
+		}
+		p.memberLines = append(p.memberLines, prop)
+	}
+	p.membersFile = name
+	return nil
+}
+
+func lineOf(err error) int {
+	if bad, ok := errors.AsType[*Error](err); ok {
+		return bad.Line
+	}
+	return 0
+}
+
+func reasonOf(err error) string {
+	if bad, ok := errors.AsType[*Error](err); ok {
+		return bad.Reason
+	}
+	return err.Error()
+}
+
+// myid reads the id of this server. A standalone server needs no such file.
+func (p *parser) myid() error {
+	if p.cfg.ID = p.in.ID; p.cfg.ID != 0 {
+		return nil
+	}
+	name := filepath.Join(p.cfg.DataDir, "myid")
+	content, err := p.in.Read(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	line, _, _ := strings.Cut(content, "\n")
+	id, err := strconv.Atoi(strings.TrimSuffix(line, "\r"))
+	if err != nil || id < 1 {
+		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%.40q is not a server's number", line)}
+	}
+	if id > MaxID {
+		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%d not supported: the largest id is %d", id, MaxID)}
+	}
+	p.cfg.ID = id
+	return nil
+}
+
+// passwords reads the passwords of key stores that are in separate files.
+func (p *parser) passwords() error {
+	if p.cfg.Secure == nil {
+		return nil
+	}
+	for _, f := range []struct {
+		name, key string
+		to        *string
+	}{
+		{p.stores.key, "ssl.keyStore.passwordPath", &p.cfg.TLS.Key.Password},
+		{p.stores.trust, "ssl.trustStore.passwordPath", &p.cfg.TLS.Trust.Password},
+	} {
+		if f.name == "" {
+			continue
+		}
+		content, err := p.in.Read(f.name)
+		if err != nil {
+			return p.errorAtKey(f.key, err)
+		}
+		*f.to = strings.TrimRight(content, "\r\n")
+	}
+	return nil
+}
+
+// serverSection is the usual section of a server in a JAAS file.
+const serverSection = "Server"
+
+// users reads the names and passwords of SASL users.
+func (p *parser) users() error {
+	if p.jaas == "" {
+		return nil
+	}
+	content, err := p.in.Read(p.jaas)
+	if err != nil {
+		return &Error{File: "-Djava.security.auth.login.config", Reason: err.Error()}
+	}
+	system := make(map[string]string)
+	for _, flag := range p.in.Flags {
+		system[flag.Key] = flag.Value
+	}
+	p.cfg.SASLUsers, err = javaconf.Users(content, p.sasl, system)
+	if err = convertError(err); err != nil {
+		return &Error{File: p.jaas, Line: lineOf(err), Reason: reasonOf(err)}
+	}
+	missing := fmt.Sprintf("it has no section %s", p.sasl)
+	switch found := p.cfg.SASLUsers != nil; {
+	case found && p.fips:
+		return p.errorAtKey("fips-mode", errors.New("fips-mode=true forbids DIGEST-MD5, which the JAAS file asks for: set it to false"))
+	case !found && p.sasl != serverSection:
+		return &Error{File: p.jaas, Reason: missing + ", which sasl.serverconfig names"}
+	case !found:
+		p.warnings = append(p.warnings, Warning{File: p.jaas, Text: missing + ", so SASL is off, as in Apache ZooKeeper"})
+	}
+	return nil
+}

@@ -1,0 +1,96 @@
+package localcluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os/exec"
+)
+
+// supervisorHandle lets the process that started a supervisor control its lifetime.
+type supervisorHandle struct {
+	cmd   *exec.Cmd
+	stdin io.Closer
+	done  chan struct{} // closed when the supervisor has exited
+}
+
+// launch starts a supervisor and waits until its cluster is ready. If ctx is done first, launch shuts the
+// supervisor down.
+func launch(ctx context.Context, o supervisorInput) (*supervisorHandle, *Status, error) {
+	o.Avoid = append(o.Avoid, portsToAvoid(o.Dir)...)
+	cmd, err := reexecAs(roleSupervisor, "supervisor "+o.State.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	cmd.Dir = "/"
+	if err := ctx.Err(); err != nil {
+		return nil, nil, err
+	}
+	cmd, stdin, stdout, err := startDetached(cmd)
+	if err != nil {
+		return nil, nil, err
+	}
+	own := &supervisorHandle{cmd: cmd, stdin: stdin, done: make(chan struct{})}
+	stop := context.AfterFunc(ctx, func() { _ = stdin.Close() })
+	defer stop()
+	var rep supervisorReport
+	err = json.NewEncoder(stdin).Encode(o)
+	if e := json.NewDecoder(stdout).Decode(&rep); e != nil {
+		err = fmt.Errorf("the supervisor ended without an answer: %w", errors.Join(err, e))
+	} else if rep.Fault != nil {
+		err = rep.Fault.err()
+	} else {
+		err = nil
+	}
+	go func() { // runs until the supervisor or this process exits
+		_ = cmd.Wait() // the supervisor logs its own errors
+		close(own.done)
+	}()
+	if err == nil {
+		err = ctx.Err() // if ctx is done, the AfterFunc above closes stdin
+	}
+	if err != nil {
+		_ = stdin.Close() // it may already be closed
+		<-own.done
+		if ctx.Err() != nil {
+			err = context.Cause(ctx)
+		}
+		return nil, nil, err
+	}
+	return own, rep.Status, nil
+}
+
+// startDetached starts a copy of model as a detached process. It tries each of detachAttrs until the system
+// permits one.
+func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout io.Reader, err error) {
+	for _, way := range detachAttrs() {
+		cmd = &exec.Cmd{Path: model.Path, Args: model.Args, Env: model.Env, Dir: model.Dir, SysProcAttr: way}
+		var err1, err2 error
+		stdin, err1 = cmd.StdinPipe()
+		stdout, err2 = cmd.StdoutPipe()
+		if err = errors.Join(err1, err2); err == nil {
+			err = cmd.Start()
+		}
+		if !errors.Is(err, fs.ErrPermission) {
+			break
+		}
+	}
+	return cmd, stdin, stdout, err
+}
+
+// detach lets the supervisor outlive this process.
+func (o *supervisorHandle) detach() { _ = o.stdin.Close() }
+
+// shutdown makes the supervisor remove its temporary cluster, and waits for the supervisor to exit.
+func (o *supervisorHandle) shutdown(ctx context.Context) error {
+	_ = o.stdin.Close() // it may already be closed
+	select {
+	case <-o.done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

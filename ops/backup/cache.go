@@ -1,0 +1,70 @@
+package backup
+
+import (
+	"context"
+	"iter"
+	"slices"
+)
+
+// maxCachedBytes limits the size of a tree that is kept in memory.
+const maxCachedBytes = 64 << 20
+
+// cacheTree returns a tree that parses a file only once if it is small: parsing YAML takes longer than writing
+// the znodes.
+func cacheTree(t Tree) Tree {
+	if file, ok := t.(*File); ok {
+		return &cachedTree{File: file}
+	}
+	return t
+}
+
+type cachedTree struct {
+	*File
+
+	nodes    []Node
+	bytes    int
+	complete bool // nodes holds the entire tree
+}
+
+// Nodes yields the znodes of the tree.
+func (r *cachedTree) Nodes(ctx context.Context) iter.Seq2[Node, error] {
+	return func(yield func(Node, error) bool) {
+		if r.complete {
+			for _, n := range r.nodes {
+				n.ACL = slices.Clone(n.ACL) // the caller may change it
+				if !yield(n, nil) {
+					return
+				}
+			}
+			return
+		}
+		r.nodes, r.bytes = nil, 0
+		for n, err := range r.File.Nodes(ctx) {
+			r.keep(n)
+			if !yield(n, err) || err != nil {
+				return
+			}
+		}
+		r.complete = r.bytes <= maxCachedBytes
+	}
+}
+
+// memorySize estimates the memory used by a cached znode, in bytes.
+func (n *Node) memorySize() int {
+	const nodeBytes, entryBytes = 120, 80 // overhead, excluding strings and data
+	size := nodeBytes + len(n.Path) + len(n.Data)
+	for _, e := range n.ACL {
+		size += entryBytes + len(e.ID)
+	}
+	return size
+}
+
+func (r *cachedTree) keep(n Node) {
+	r.bytes += n.memorySize()
+	if r.bytes > maxCachedBytes {
+		r.nodes = nil
+		return
+	}
+	n.ACL = slices.Clone(n.ACL)
+	r.nodes = append(r.nodes, n)
+}

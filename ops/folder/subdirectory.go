@@ -1,0 +1,129 @@
+package folder
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// inherit merges the metadata that enclosing export directories hold about dir. Without it, restoring a
+// subdirectory would make its secrets public and prune the znodes that the export excluded. The metadata
+// closest to a znode takes precedence.
+func (f *Folder) inherit(dir string) error {
+	dir, err := filepath.EvalSymlinks(dir)
+	if err == nil {
+		dir, err = physicalAbs(dir)
+	}
+	if err != nil {
+		return err
+	}
+	var names []string // path elements from dir down to the opened directory
+	for f.origin == "" {
+		above, name := filepath.Dir(dir), filepath.Base(dir)
+		if above == dir || strings.HasPrefix(name, ".") || isShared(above) { // a dot directory is never part of an enclosing export
+			return nil
+		}
+		dir, names = above, slices.Insert(names, 0, name)
+		if !hasMetadataFiles(dir) {
+			continue
+		}
+		if err := f.inheritFrom(dir, names); err != nil {
+			if bad, ok := errors.AsType[*Error](err); ok {
+				bad.File = strings.Repeat("../", len(names)) + bad.File
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// physicalAbs is like filepath.Abs but resolves symbolic links in the working directory.
+func physicalAbs(name string) (string, error) {
+	if filepath.IsAbs(name) {
+		return name, nil
+	}
+	wd, err := os.Getwd()
+	if err == nil {
+		wd, err = filepath.EvalSymlinks(wd)
+	}
+	return filepath.Join(wd, name), err
+}
+
+// isShared reports whether a directory is sticky, like /tmp, where any user could have planted an ACL file.
+func isShared(dir string) bool {
+	info, err := os.Stat(dir)
+	return err != nil || info.Mode()&fs.ModeSticky != 0
+}
+
+func hasMetadataFiles(dir string) bool {
+	return slices.ContainsFunc([]string{Owner, ACLs, Metadata, Missing}, func(name string) bool {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
+func (f *Folder) inheritFrom(dir string, names []string) error {
+	top, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = top.Close() }() // a directory handle has nothing to flush
+	owner, outer, err := readRecords(top)
+	if err != nil {
+		return err
+	}
+	below := ""
+	for _, name := range names {
+		znode, err := outer.znodeOf(name)
+		if err != nil {
+			return nil //nolint:nilerr // the directory stands for no znode of that folder
+		}
+		below += "/" + znode
+	}
+	if owner != "" {
+		f.origin = strings.TrimSuffix(owner, "/") + below
+		f.metadata.chroot = outer.chroot
+	}
+	for file := range outer.ephemeral {
+		if rest, ok := strings.CutPrefix(file, strings.Join(names, "/")+"/"); ok {
+			f.metadata.ephemeral[rest] = true
+		}
+	}
+	f.metadata.addSubtree(outer, below)
+	return nil
+}
+
+// addSubtree merges the entries of outer for the subtree at below. ACLs and Meta already in l take
+// precedence.
+func (l *metadata) addSubtree(outer *metadata, below string) {
+	copySubtree(l.acls, outer.acls, below)
+	copySubtree(l.meta, outer.meta, below)
+	maps.Copy(l.longNames, outer.longNames)
+	l.ignored = append(l.ignored, outer.ignored...)
+	for znode, why := range outer.missing {
+		if rest, ok := cutSubtree(znode, below); ok {
+			l.markMissing(rest, why)
+		} else if _, ok := cutSubtree(below, znode); ok {
+			l.markMissing("", why)
+		}
+	}
+}
+
+func copySubtree[V any](to, from map[string]V, below string) {
+	for znode, v := range from {
+		rest, ok := cutSubtree(znode, below)
+		if _, own := to[rest]; ok && !own {
+			to[rest] = v
+		}
+	}
+}
+
+// cutSubtree returns the path of a znode relative to top, if it is top or below it.
+func cutSubtree(znode, top string) (string, bool) {
+	rest, ok := strings.CutPrefix(znode, top)
+	return rest, ok && (rest == "" || rest[0] == '/')
+}

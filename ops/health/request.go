@@ -1,0 +1,89 @@
+package health
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// ErrSilent is the Err of a server that has not answered in time.
+var ErrSilent = errors.New("it does not answer")
+
+// silenceError marks a failure as a timeout. It wraps the error with which a slow server eventually failed,
+// or ErrSilent.
+type silenceError struct{ error }
+
+// Is makes every silenceError match ErrSilent.
+func (silenceError) Is(target error) bool { return target == ErrSilent }
+
+// Unwrap returns the reason.
+func (s silenceError) Unwrap() error { return s.error }
+
+// pendingRequest is a pending request to a server.
+type pendingRequest struct {
+	cancel context.CancelFunc
+	answer chan answer // buffered, so that the sender never blocks
+}
+
+type answer struct {
+	Server
+
+	took time.Duration
+}
+
+// ask sends a request, unless one is pending.
+func (t *target) ask(ctx context.Context, detail Detail, r *round) {
+	if t.pending != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, t.cfg.Ensemble.ConnectTimeout)
+	q := &pendingRequest{cancel, make(chan answer, 1)}
+	t.pending = q
+	go func() { // awaitAnswer or cancelPending receives the result
+		began := time.Now()
+		s := t.sample(ctx, detail, r)
+		q.answer <- answer{s, time.Since(began)}
+	}()
+}
+
+// awaitAnswer waits for the pending request's result until over is closed. If the server has already timed
+// out, it only polls, so that a hung server does not delay every sample.
+func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server {
+	if t.timeoutErr == nil {
+		select {
+		case a := <-t.pending.answer:
+			return t.acceptAnswer(a, timeout)
+		case <-over:
+		}
+	}
+	select {
+	case a := <-t.pending.answer:
+		return t.acceptAnswer(a, timeout)
+	default:
+	}
+	if t.timeoutErr == nil {
+		t.timeoutErr = silenceError{ErrSilent}
+	}
+	s := t.emptyServer()
+	s.Err = t.timeoutErr
+	return s
+}
+
+func (t *target) acceptAnswer(a answer, timeout time.Duration) Server {
+	t.pending.cancel()
+	t.pending, t.timeoutErr = nil, nil
+	if a.Err != nil && a.took > timeout {
+		t.timeoutErr = silenceError{a.Err}
+		a.Err = t.timeoutErr
+	}
+	return a.Server
+}
+
+// cancelPending cancels the pending request, if any, and waits for it to finish.
+func (t *target) cancelPending() {
+	if t.pending != nil {
+		t.pending.cancel()
+		<-t.pending.answer
+	}
+	t.pending, t.timeoutErr = nil, nil
+}

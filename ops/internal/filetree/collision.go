@@ -1,0 +1,176 @@
+package filetree
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// NameCollisionError reports a name that the file system treats as equal to an existing name, such as db and
+// DB.
+type NameCollisionError struct {
+	Other string // the existing name; "" if unknown, as with Windows short (8.3) names
+}
+
+func (e *NameCollisionError) Error() string {
+	if e.Other == "" {
+		return "this file system takes the name for that of another file"
+	}
+	return "this file system ignores case, and " + e.Other + " has the file"
+}
+
+// For returns the error text in terms of znodes, given the znode whose file collided.
+func (e *NameCollisionError) For(znode string) string {
+	name, err := url.PathUnescape(path.Base(e.Other))
+	if err != nil || e.Other == "" {
+		return e.Error()
+	}
+	return "this file system ignores case, so it would share a file with " + path.Join(path.Dir(znode), name)
+}
+
+// DetectCollisions wraps files so that two names never refer to one file on a case-insensitive file system. A
+// colliding name fails with a *[NameCollisionError]. dir is the directory that files writes to; it need not
+// exist yet.
+func DetectCollisions(files Target, dir string) Target {
+	if !IgnoresCase(dir) {
+		return files
+	}
+	return &collisionChecker{files, make(map[string]map[string]string)}
+}
+
+// IgnoresCase reports whether the file system of dir is case-insensitive. To avoid writing, it probes
+// existing names in dir or its nearest ancestor that has a suitable name.
+func IgnoresCase(dir string) bool {
+	dir, _ = filepath.Abs(dir) // without a working directory, writing fails too
+	for _, name := range sampleNames(dir) {
+		other := strings.Map(swapCase, name)
+		if file, err := os.Lstat(filepath.Join(dir, name)); err == nil && other != name {
+			same, err := os.Lstat(filepath.Join(dir, other))
+			return err == nil && os.SameFile(file, same)
+		}
+	}
+	return filepath.Dir(dir) != dir && IgnoresCase(filepath.Dir(dir))
+}
+
+func sampleNames(dir string) []string {
+	f, err := os.Open(dir + string(filepath.Separator)) // the trailing separator avoids blocking on a named pipe
+	if err != nil {
+		return nil
+	}
+	defer f.Close()
+	names, _ := f.Readdirnames(32) // none in an empty directory
+	return names
+}
+
+func swapCase(r rune) rune {
+	if lower := r | ' '; 'a' <= lower && lower <= 'z' {
+		return r ^ ' '
+	}
+	return r
+}
+
+// fold returns the case-folded form of a name.
+func fold(name string) string {
+	if runtime.GOOS == "darwin" { // macOS also equates composed and decomposed Unicode
+		name = norm.NFD.String(name)
+	}
+	return strings.ToUpper(name)
+}
+
+type collisionChecker struct {
+	Target
+
+	spellings map[string]map[string]string // directory -> folded name -> actual name
+}
+
+// check fails if any element of name collides with an existing name.
+func (a *collisionChecker) check(name string) error {
+	dir, base := path.Dir(name), path.Base(name)
+	if name == dir {
+		return nil
+	}
+	if err := a.check(dir); err != nil {
+		return err
+	}
+	known, listed := a.spellings[dir][fold(base)], a.spellings[dir] != nil
+	if known == base {
+		return nil
+	}
+	_, statErr := a.Target.Lstat(name)
+	if listed && known == "" && statErr != nil {
+		return nil
+	}
+	entries, err := a.ReadDir(dir) // refresh the cache; another process may have changed the directory
+	if err != nil {
+		return nil //nolint:nilerr // the caller finds that out
+	}
+	a.spellings[dir] = make(map[string]string, len(entries))
+	for _, e := range entries {
+		a.spellings[dir][fold(e.Name())] = e.Name()
+	}
+	switch known = a.spellings[dir][fold(base)]; {
+	case known != "" && known != base:
+		return &NameCollisionError{path.Join(dir, known)}
+	case known == "" && statErr == nil:
+		return &NameCollisionError{}
+	}
+	return nil
+}
+
+func (a *collisionChecker) create(name string, write func() error) error {
+	err := a.check(name)
+	if err == nil {
+		err = write()
+	}
+	if names := a.spellings[path.Dir(name)]; err == nil && names != nil {
+		names[fold(path.Base(name))] = path.Base(name)
+	}
+	return err
+}
+
+func (a *collisionChecker) remove(name string, remove func(string) error) error {
+	if err := a.check(name); err != nil {
+		return errors.Join(fs.ErrNotExist, err)
+	}
+	delete(a.spellings[path.Dir(name)], fold(path.Base(name)))
+	if a.spellings[name] != nil {
+		maps.DeleteFunc(a.spellings, func(dir string, _ map[string]string) bool { return strings.HasPrefix(dir+"/", name+"/") })
+	}
+	return remove(name)
+}
+
+func (a *collisionChecker) Lstat(name string) (fs.FileInfo, error) {
+	if err := a.check(name); err != nil {
+		return nil, err
+	}
+	return a.Target.Lstat(name)
+}
+
+func (a *collisionChecker) Mkdir(name string) error {
+	return a.create(name, func() error { return a.Target.Mkdir(name) })
+}
+
+func (a *collisionChecker) Create(name string, data []byte) error {
+	return a.create(name, func() error { return a.Target.Create(name, data) })
+}
+
+func (a *collisionChecker) Replace(name string, data []byte, mode fs.FileMode) error {
+	return a.create(name, func() error { return a.Target.Replace(name, data, mode) })
+}
+
+func (a *collisionChecker) Remove(name string) error    { return a.remove(name, a.Target.Remove) }
+func (a *collisionChecker) RemoveAll(name string) error { return a.remove(name, a.Target.RemoveAll) }
+
+func (a *collisionChecker) Rename(from, to string) error {
+	return a.create(to, func() error {
+		return a.remove(from, func(string) error { return a.Target.Rename(from, to) })
+	})
+}

@@ -1,0 +1,82 @@
+package ops
+
+import (
+	"errors"
+	"hash/crc32"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// smallWrite is a length in bytes that every usable jute.maxbuffer allows.
+const smallWrite = 1 << 10
+
+// poisonWriteError returns the error for a write that keeps breaking the connection. It is not [Transient],
+// so retry loops stop.
+func poisonWriteError(length int) error {
+	suspicion := ""
+	if length > smallWrite {
+		suspicion = "; it may be larger than the servers' jute.maxbuffer"
+	}
+	return errtext.New(session.ErrCutAtWrite, "the connection was lost %d times at this write of %d bytes%s", maxFailedAtServer, length, suspicion)
+}
+
+// maxPoisonWrites bounds the table, which would otherwise accumulate writes that are never retried.
+const maxPoisonWrites = 4096
+
+// poisonWrites counts the connections lost during each distinct write. Recipes resend an unanswered write
+// after checking that it was not applied. If the write itself makes servers drop the connection, they would
+// retry forever without this limit.
+type poisonWrites struct {
+	mu          sync.Mutex
+	disconnects map[uint32]disconnectCount // keyed by request checksum
+}
+
+type disconnectCount struct {
+	n    int
+	last int32 // zkTransport.number of the last connection counted
+}
+
+// admit rejects a write during which too many connections were lost. It then resets the count, so a later
+// call may try again.
+func (h *poisonWrites) admit(k *call) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if len(h.disconnects) == 0 {
+		return nil
+	}
+	sum := crc32.ChecksumIEEE(k.encoded)
+	if h.disconnects[sum].n < maxFailedAtServer {
+		return nil
+	}
+	delete(h.disconnects, sum)
+	return poisonWriteError(len(k.encoded))
+}
+
+// recordOutcome records the outcome of a write.
+func (h *poisonWrites) recordOutcome(k *call, out outcome) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	switch {
+	case out.err == nil && len(h.disconnects) > 0:
+		delete(h.disconnects, crc32.ChecksumIEEE(k.encoded))
+	case errors.Is(out.err, errDisconnected) && !k.onlyChecks():
+		if h.disconnects == nil || len(h.disconnects) >= maxPoisonWrites {
+			h.disconnects = make(map[uint32]disconnectCount)
+		}
+		sum := crc32.ChecksumIEEE(k.encoded)
+		if was := h.disconnects[sum]; was.last != k.s.number {
+			h.disconnects[sum] = disconnectCount{was.n + 1, k.s.number}
+		}
+	}
+}
+
+// onlyChecks reports whether a request consists only of checks, like the heartbeat of [Conn.Confirm].
+// Heartbeats are exempt from the limit and may be retried until the lease runs out.
+func (r *request) onlyChecks() bool {
+	multi, ok := r.body.(*wire.MultiRequest)
+	return ok && !slices.ContainsFunc(multi.Ops, func(op wire.MultiOp) bool { return op.Op != wire.OpCheck })
+}

@@ -1,0 +1,217 @@
+package watch
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// node is the last known state of a znode.
+type node struct {
+	read   bool // has been read successfully at least once
+	stat   ops.Stat
+	data   []byte
+	names  map[string]bool // names of the cached children
+	listed map[string]bool // child names as last listed by the server; see usesChildLists
+	denied bool            // the last read was denied
+}
+
+// Znode is the last known state of a znode.
+type Znode struct {
+	Path string
+	Stat ops.Stat
+	Data []byte // only if Options.Values is set
+}
+
+// Get returns a watched znode as of the last return of Next. It returns false for a znode that does not exist
+// or may not be read.
+func (w *Watcher) Get(path string) (Znode, bool) {
+	n := w.nodes[path]
+	if n == nil || n.denied {
+		return Znode{}, false
+	}
+	stat := n.stat
+	if w.opts.Recursive { // a new child does not cause a read of its parent
+		stat.NumChildren = int32(len(n.names))
+	}
+	if w.selection.hidePlaceholders && (n.names[recipelayout.Placeholder] || (!w.opts.Recursive && n.listed[recipelayout.Placeholder])) {
+		stat.NumChildren--
+	}
+	return Znode{path, stat, n.data}, true
+}
+
+// All yields the watched znodes, sorted by path, as of the last return of Next.
+func (w *Watcher) All() iter.Seq[Znode] {
+	return func(yield func(Znode) bool) {
+		for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
+			if z, ok := w.Get(p); ok && !yield(z) {
+				return
+			}
+		}
+	}
+}
+
+// Denied yields the sorted paths whose last read was denied. Get returns false for them.
+func (w *Watcher) Denied() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
+			if w.nodes[p].denied && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+// IsDenied reports whether the last read of path was denied.
+func (w *Watcher) IsDenied(path string) bool {
+	n := w.nodes[path]
+	return n != nil && n.denied
+}
+
+// readResult is the result of reading one path.
+type readResult struct {
+	path string
+	ops.Found
+}
+
+// pathsPerRead limits the memory that a read needs besides its results.
+const pathsPerRead = 16000
+
+// read reads the znodes at paths. For a recursive watch, whole makes it read all descendants too. Without
+// whole, it descends only into new znodes that it finds in child lists.
+func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
+	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
+	var all []readResult
+	for len(paths) > 0 {
+		level := len(all)
+		all = slices.Grow(all, len(paths))
+		for some := range slices.Chunk(paths, pathsPerRead) {
+			found, err := w.tail.Read(ctx, some, want)
+			if err != nil {
+				return nil, err
+			}
+			for i, f := range found {
+				if old := w.nodes[some[i]]; old != nil && old.isSameZnode(f.Stat) && old.stat.Mzxid == f.Stat.Mzxid {
+					f.Data = old.data // let the reply be freed; a reconnect rereads the whole subtree
+				}
+				all = append(all, readResult{some[i], f})
+			}
+		}
+		if !w.opts.Recursive {
+			break
+		}
+		var below []string
+		for _, f := range all[level:] {
+			old := w.nodes[f.path]
+			anew := whole || old == nil || !old.isSameZnode(f.Stat)
+			names := f.Children
+			if whole && old != nil && f.Err != nil && !errors.Is(f.Err, ops.ErrNoNode) {
+				// The child list is unreadable, but known children may still exist and be readable.
+				names = slices.Collect(maps.Keys(old.names))
+			}
+			for _, name := range names {
+				if p := ops.Join(f.path, name); (anew || w.nodes[p] == nil) && w.selection.tracks(p) {
+					below = append(below, p)
+				}
+			}
+		}
+		paths = below
+	}
+	w.readUpTo = w.conn.Seen()
+	return all, nil
+}
+
+// apply converts notices into events.
+func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
+	byPath := make(map[string]ops.Notice, len(w.batch))
+	paths := make([]string, len(w.batch))
+	for i, n := range w.batch {
+		paths[i], byPath[n.Path] = n.Path, n
+	}
+	reads, err := w.read(ctx, paths, false)
+	if err != nil {
+		return nil, err
+	}
+	d := w.newReconciler()
+	d.notices = byPath
+	w.deferred = nil
+	for _, s := range d.compareAll(reads) {
+		n := byPath[s.path]
+		n.Path = s.path
+		w.deferred = append(w.deferred, n)
+	}
+	return d.events, nil
+}
+
+// compare updates the cache after a full reread. It returns the differences, preceded by a Gap event if
+// changes may have been missed.
+func (w *Watcher) compare(reads []readResult, seen ops.Mark) []Event {
+	d := w.newReconciler()
+	d.synthetic, d.onlyDenied = true, !w.loaded
+	if w.loaded && seen.Zxid > w.reportedUpTo.Zxid {
+		d.events = append(d.events, Event{Time: time.Now(), Kind: Gap, Zxid: seen.Zxid, After: w.reportedUpTo})
+	}
+	there := make(map[string]bool, len(w.nodes))
+	for _, s := range reads {
+		if w.nodes[s.path] != nil && !errors.Is(s.Err, ops.ErrNoNode) {
+			there[s.path] = true
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(w.nodes)) {
+		if w.nodes[p] != nil && !there[p] {
+			d.remove(p, ops.Stat{})
+		}
+	}
+	d.compareAll(reads)
+	w.loaded, w.reportedUpTo = true, seen
+	return d.events
+}
+
+// addInitialEvents builds the events for Options.Initial. They need nearly as much memory as the cache, so
+// they are built lazily, once the replies from the initial load can be freed.
+func (w *Watcher) addInitialEvents() {
+	if w.existing == nil {
+		return
+	}
+	events := make([]Event, len(w.existing))
+	for i, path := range w.existing {
+		n := w.nodes[path]
+		events[i] = Event{Time: time.Now(), Kind: Created, Path: path, Zxid: n.stat.Czxid, Stat: n.stat, Data: n.data, Synthetic: true}
+	}
+	w.queued, w.existing = concat(w.queued, w.selected(events)), nil
+}
+
+// eventOrder returns the zxid by which to sort the event for a new or changed znode. New parents sort before
+// their children.
+func (w *Watcher) eventOrder(s readResult) int64 {
+	if old := w.nodes[s.path]; old != nil && old.stat.Czxid == s.Stat.Czxid {
+		return s.Stat.Mzxid
+	}
+	return s.Stat.Czxid
+}
+
+// isSameZnode reports whether s belongs to this znode rather than to a recreated one. It compares Ctime too,
+// because servers that have lost their data reuse zxids.
+func (n *node) isSameZnode(s ops.Stat) bool {
+	return n.read && n.stat.Czxid == s.Czxid && n.stat.Ctime == s.Ctime
+}
+
+// usesChildLists reports whether new znodes can be discovered only by listing children.
+func (w *Watcher) usesChildLists() bool { return !w.opts.Recursive || !w.tail.Stays() }
+
+// add adds a znode to the cache.
+func (w *Watcher) add(path string, n *node) {
+	w.nodes[path] = n
+	if up := w.nodes[ops.Parent(path)]; up != nil && path != "/" && w.opts.Recursive {
+		if up.names == nil {
+			up.names = make(map[string]bool)
+		}
+		up.names[ops.Base(path)] = true
+	}
+}

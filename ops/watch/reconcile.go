@@ -1,0 +1,227 @@
+package watch
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+)
+
+// reconciler updates the Watcher's cache from a set of reads, and collects an event for each difference.
+type reconciler struct {
+	*Watcher
+
+	notices    map[string]ops.Notice // notices from the servers, by path
+	gone       map[string]*node      // reported as deleted
+	pending    map[string]bool       // memoized results of isPending
+	synthetic  bool
+	onlyDenied bool // emit only Denied events during the initial load; see addInitialEvents
+	events     []Event
+}
+
+func (w *Watcher) newReconciler() *reconciler {
+	return &reconciler{Watcher: w, gone: make(map[string]*node), pending: make(map[string]bool)}
+}
+
+// compareAll compares reads with the cache. It reports deletions first, children before parents, and then
+// creations and changes, oldest first. This gives a valid event order even for a znode that was deleted and
+// recreated.
+//
+// It returns the reads that must be deferred to the next batch, because the creation or deletion of an
+// ancestor has to be reported first.
+func (d *reconciler) compareAll(reads []readResult) (early []readResult) {
+	reads = slices.DeleteFunc(reads, func(s readResult) bool {
+		wait := d.mustDefer(s)
+		if wait {
+			early = append(early, s)
+		}
+		return wait
+	})
+	for _, s := range reads {
+		if old := d.nodes[s.path]; old != nil && (errors.Is(s.Err, ops.ErrNoNode) || (s.Err == nil && !old.isSameZnode(s.Stat))) {
+			d.remove(s.path, s.Stat)
+		}
+	}
+	slices.SortStableFunc(reads, func(a, b readResult) int { return cmp.Compare(d.eventOrder(a), d.eventOrder(b)) })
+	for i, s := range reads {
+		d.compareOne(s)
+		reads[i] = readResult{} // the cache has a copy; avoid holding the subtree in memory twice
+	}
+	return early
+}
+
+// mustDefer reports whether s is a new znode with an ancestor whose creation or deletion has not been
+// processed yet. Any such notice is already pending, because the ancestor's events arrive before the reply
+// that shows the new znode.
+func (d *reconciler) mustDefer(s readResult) bool {
+	if old := d.nodes[s.path]; s.Err != nil || (old != nil && old.isSameZnode(s.Stat)) {
+		return false
+	}
+	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.isPending(ops.Parent(s.path))
+}
+
+// isPending reports whether path, or a watched znode above it, was deleted or created since the notices were
+// taken. It checks each path once, so that a deep tree takes no longer than a flat one.
+func (d *reconciler) isPending(path string) bool {
+	is, known := d.pending[path]
+	if known {
+		return is
+	}
+	n := d.tail.Pending(path)
+	is = n.Created+n.Deleted > 0 || (path != "/" && !slices.Contains(d.opts.Paths, path) && d.isPending(ops.Parent(path)))
+	d.pending[path] = is
+	return is
+}
+
+// notice returns a znode's event counts from the current batch, plus any events that have arrived since.
+func (d *reconciler) notice(path string) ops.Notice {
+	n := d.notices[path]
+	if d.synthetic {
+		return n // the Gap event accounts for missed changes
+	}
+	more := d.tail.Pending(path)
+	return ops.Notice{
+		Path: path, Created: n.Created + more.Created, Changed: n.Changed + more.Changed, Deleted: n.Deleted + more.Deleted,
+		Children: n.Children + more.Children, Zxid: max(n.Zxid, more.Zxid),
+	}
+}
+
+func (d *reconciler) emit(e Event) {
+	if d.onlyDenied && e.Kind != Denied {
+		if d.opts.Initial && e.Kind == Created {
+			d.existing = append(d.existing, e.Path)
+		}
+		return
+	}
+	e.Time, e.Synthetic = time.Now(), d.synthetic
+	if n, ok := d.notices[e.Path]; ok && n == (ops.Notice{Path: e.Path}) { // an empty notice comes from pollChanges
+		e.Synthetic, e.Coalesced = true, e.Kind != Denied
+	}
+	d.events = append(d.events, e)
+}
+
+// compareOne compares one read with the cache. Deleted znodes must already have been removed from the cache.
+func (d *reconciler) compareOne(s readResult) {
+	old := d.nodes[s.path]
+	switch {
+	case errors.Is(s.Err, ops.ErrNoNode):
+		if n := d.notices[s.path]; n.Created > 0 && d.gone[s.path] == nil { // deleted before it could be read
+			d.emit(Event{Kind: Created, Path: s.path, Coalesced: true})
+			d.emit(Event{Kind: Deleted, Path: s.path, Coalesced: true, Zxid: max(n.Zxid, 0)})
+		}
+	case s.Err != nil:
+		if old == nil {
+			old = &node{}
+			d.add(s.path, old)
+		}
+		if !old.denied {
+			old.denied = true
+			d.emit(Event{Kind: Denied, Path: s.path, Stat: old.stat, Zxid: max(d.notices[s.path].Zxid, 0)})
+		}
+	case d.isOutdated(s):
+	case old == nil:
+		d.create(s, d.notice(s.path).Created > 1)
+	default:
+		d.change(s, old)
+	}
+}
+
+// isOutdated reports whether s was read just before its znode was deleted, as shown by a later read of an
+// ancestor.
+func (d *reconciler) isOutdated(s readResult) bool {
+	old := d.gone[s.path]
+	return old != nil && old.isSameZnode(s.Stat) && d.nodes[ops.Parent(s.path)] == nil
+}
+
+func (d *reconciler) create(s readResult, recreated bool) {
+	n := &node{read: true, stat: s.Stat, data: bytes.Clone(s.Data)}
+	d.add(s.path, n)
+	if d.usesChildLists() {
+		n.listed = set(s.Children)
+	}
+	missed := s.Stat.Version != 0 || recreated
+	d.emit(Event{Kind: Created, Path: s.path, Zxid: s.Stat.Czxid, Stat: s.Stat, Data: n.data, Coalesced: missed && !d.synthetic})
+}
+
+// change emits events for changes to a znode's data and child list.
+func (d *reconciler) change(s readResult, old *node) {
+	was, before := old.stat, old.data
+	old.stat, old.denied = s.Stat, false
+	if was.Mzxid != s.Stat.Mzxid {
+		old.data = bytes.Clone(s.Data)
+		d.emit(Event{
+			Kind: Changed, Path: s.path, Zxid: s.Stat.Mzxid, Stat: s.Stat, Data: old.data, Before: before, Coalesced: s.Stat.Version != was.Version+1,
+		})
+	}
+	if !d.usesChildLists() {
+		return
+	}
+	listed := set(s.Children)
+	added, removed := without(listed, old.listed), without(old.listed, listed)
+	old.listed = listed
+	if was.Cversion == s.Stat.Cversion {
+		return
+	}
+	missed := int(s.Stat.Cversion-was.Cversion) != len(added)+len(removed)
+	if d.opts.Recursive && (!missed || d.synthetic) {
+		return // the children have events of their own
+	}
+	d.emit(Event{
+		Kind: Children, Path: s.path, Zxid: s.Stat.Pzxid, Stat: s.Stat, Data: old.data, Added: added, Removed: removed, Coalesced: missed,
+	})
+}
+
+// remove deletes a znode and its descendants from the cache, and emits their events. If the znode was
+// recreated, recreated is the new Stat.
+func (d *reconciler) remove(path string, recreated ops.Stat) {
+	old := d.nodes[path]
+	if d.opts.Recursive {
+		for _, name := range slices.Sorted(maps.Keys(old.names)) {
+			d.remove(ops.Join(path, name), ops.Stat{})
+		}
+	}
+	delete(d.nodes, path)
+	if up := d.nodes[ops.Parent(path)]; up != nil && path != "/" && d.opts.Recursive {
+		delete(up.names, ops.Base(path))
+	}
+	d.gone[path] = old
+	if !old.read { // it was reported as denied
+		if recreated == (ops.Stat{}) {
+			d.emit(Event{Kind: Deleted, Path: path})
+		}
+		return
+	}
+	n := d.notice(path)
+	creations, changes := 0, int(recreated.Version)
+	if recreated.Czxid != 0 {
+		creations = 1
+	}
+	d.emit(Event{
+		Kind: Deleted, Path: path, Zxid: max(n.Zxid, 0), Stat: old.stat, Before: old.data,
+		Coalesced: !d.synthetic && (n.Created > creations || n.Changed > changes),
+	})
+}
+
+func set(names []string) map[string]bool {
+	all := make(map[string]bool, len(names))
+	for _, n := range names {
+		all[n] = true
+	}
+	return all
+}
+
+// without returns the sorted names of a that are not in b.
+func without(a, b map[string]bool) []string {
+	var names []string
+	for n := range a {
+		if !b[n] {
+			names = append(names, n)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

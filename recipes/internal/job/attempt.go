@@ -1,0 +1,168 @@
+// Package job runs a single attempt of a command for a queue, pool or shard worker. It sets up the
+// environment and maps the command's exit status to a [Verdict]. It also provides output multiplexing, retry
+// backoff and worker health tracking.
+package job
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/sys/pipe"
+	"github.com/zooctl/zooctl/internal/zk/lockenv"
+	"github.com/zooctl/zooctl/recipes"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// Environment variables that carry Attempt.Number and Attempt.Slot.
+const (
+	EnvTry  = "ZOOCTL_TRY"
+	EnvSlot = "ZOOCTL_SLOT"
+)
+
+// Attempt describes one run of a command.
+type Attempt struct {
+	Command runner.Command
+	Lease   runner.Lease  // the command is stopped before this lease expires
+	Limit   time.Duration // the command's timeout; 0 means none
+
+	Item        *runner.Item // the input, if there is one
+	Placeholder string       // if not empty, replaced by the item in the arguments
+	NoStdin     bool         // do not pass the item on stdin
+
+	Output *Output // if set, the command's stdout and stderr are printed through it
+	Label  []byte  // the line prefix that Output uses for this attempt
+
+	// Result, if set, gets stdout, which is then not printed. Messages, if set, gets a copy of stderr.
+	Result, Messages io.Writer
+
+	Slot       int      // the worker's slot number, starting at 1; 0 if slots are not used
+	Number     int      // 1 for the first run; 0 if runs are not counted
+	Lock       Lock     // zero if the attempt has no fencing token
+	FenceNodes []string // a write with --fenced succeeds only while these znodes exist
+	Env        []string // additional environment variables, as NAME=VALUE
+}
+
+// Lock describes the znode that entitles a command to its work. The command receives it in the same
+// environment variables as a command that runs under a lock.
+type Lock struct {
+	Path, Node string
+	Fence      int64
+}
+
+// Result is the outcome of an attempt.
+type Result struct {
+	Verdict Verdict
+	Code    int    // the exit code, or a shell-style substitute if the command has none
+	Why     string // the reason in a few words; "" for Done
+	Ran     bool   // the command ran and exited without being stopped by the worker
+	Err     error  // the cause, if Verdict is WorkerFault
+	NoStart bool   // the lease was lost before the command started
+}
+
+var (
+	errTimeout  = errors.New("the command took too long")
+	errNoReader = fmt.Errorf("the reader of this worker's output has gone: %w", syscall.EPIPE)
+)
+
+// TimedOut returns the result of an attempt that exceeded its timeout.
+func TimedOut(limit time.Duration) Result {
+	return Result{Verdict: Failed, Code: codeTimeout, Why: fmt.Sprintf("the command took longer than %v", limit)}
+}
+
+// Run runs the command, and terminates it if ctx is done.
+func (t Attempt) Run(ctx context.Context) Result {
+	cmd := t.Command
+	if t.Item != nil {
+		var err error
+		if cmd, err = cmd.WithItem(*t.Item, t.Placeholder); err != nil {
+			return Result{Verdict: Bad, Code: CodeBad, Why: err.Error()}
+		}
+	}
+	cmd.Env = t.environment(cmd.Env)
+	if t.NoStdin {
+		cmd.Stdin = nil
+	}
+	if t.Output == nil {
+		return t.execute(ctx, cmd)
+	}
+	printing, stop := context.WithCancelCause(ctx) // stops the command on a print error, since it gets no SIGPIPE
+	defer stop(nil)
+	p := t.Output.newPrinter(ctx, t.Label, stop)
+	cmd.Stdout, cmd.Stderr = &p.stdout, &p.stderr
+	r := t.execute(printing, cmd)
+	switch err := p.finish(); {
+	case err == nil, r.Verdict == LeaseLost:
+		return r
+	case ctx.Err() != nil:
+		return Result{Verdict: Cancelled, Code: max(r.Code, 1), Why: err.Error()}
+	default:
+		err = fmt.Errorf("the output of the command cannot be printed: %w", err)
+		return Result{Verdict: WorkerFault, Code: max(r.Code, 1), Why: err.Error(), Err: err}
+	}
+}
+
+// execute runs cmd, which is t.Command with its item and its environment.
+func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
+	if t.Result != nil {
+		cmd.Stdout = t.Result
+	}
+	if t.Messages != nil && cmd.Stderr != nil {
+		cmd.Stderr = io.MultiWriter(cmd.Stderr, t.Messages)
+	} else if t.Messages != nil {
+		cmd.Stderr = t.Messages
+	}
+	out, err := t.runThrottled(ctx, cmd)
+	switch {
+	case out.Lost, errors.Is(err, runner.ErrNoLease):
+		return Result{Verdict: LeaseLost, Code: max(out.Code, 1), Why: "the session was lost while the command ran", NoStart: errors.Is(err, runner.ErrNoLease)}
+	case errors.Is(err, errTimeout):
+		return TimedOut(t.Limit)
+	case err != nil && ctx.Err() != nil:
+		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
+	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // blame the item, or it would stop every worker in turn
+		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
+	case errors.Is(err, runner.ErrNotFound):
+		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}
+	case err != nil:
+		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
+	case out.Code == 0:
+		return Result{Verdict: Done, Ran: true}
+	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(t.Command.Stderr)):
+		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}
+	case out.Signal != 0:
+		return Result{Verdict: Failed, Ran: true, Code: out.Code, Why: "the command was ended by signal: " + out.Signal.String()}
+	}
+	return Result{Verdict: VerdictOf(out.Code), Ran: true, Code: out.Code, Why: fmt.Sprintf("exit code %d", out.Code)}
+}
+
+// environment returns a copy of env with the attempt's variables added. env is shared between concurrent
+// attempts and must not be modified.
+func (t Attempt) environment(env []string) []string {
+	if env == nil {
+		env = os.Environ()
+	}
+	if len(t.FenceNodes) > 0 {
+		env = lockenv.Add(env, t.FenceNodes...)
+	}
+	env = slices.Concat(env, t.Env)
+	if t.Number > 0 {
+		env = append(env, EnvTry+"="+strconv.Itoa(t.Number))
+	}
+	if t.Slot > 0 {
+		env = append(env, EnvSlot+"="+strconv.Itoa(t.Slot))
+	}
+	if t.Lock.Path != "" {
+		env = append(env, recipes.EnvLockPath+"="+t.Lock.Path)
+	}
+	if t.Lock.Node != "" {
+		env = append(env, recipes.EnvLockNode+"="+t.Lock.Node, recipes.EnvFence+"="+strconv.FormatInt(t.Lock.Fence, 10))
+	}
+	return env
+}

@@ -1,0 +1,23 @@
+package job
+
+import (
+	"math/rand/v2"
+	"time"
+)
+
+// Backoff computes exponential backoff delays between attempts.
+type Backoff struct {
+	First   time.Duration // the initial delay, which doubles after each attempt
+	Longest time.Duration // the maximum delay, unless First is longer
+}
+
+// After returns the delay after the nth attempt. Jitter shortens it by up to 25%, so that work that failed
+// together is not retried together.
+func (p Backoff) After(n int) time.Duration {
+	d := p.First
+	for ; n > 1 && d < p.Longest; n-- {
+		d *= 2
+	}
+	d = min(d, max(p.Longest, p.First))
+	return d - rand.N(d/4+1)
+}

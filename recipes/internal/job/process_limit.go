@@ -1,0 +1,129 @@
+package job
+
+import (
+	"container/list"
+	"context"
+	"errors"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+const raiseProcessLimit hints.Hint = "the limit of processes is reached, so this worker runs fewer commands at a time: raise 'ulimit -u' or TasksMax, or lower -j"
+
+// growEvery is the interval at which a reduced concurrency limit is raised by one. Other programs may have
+// used up the OS process limit only temporarily.
+const growEvery = 2 * time.Second
+
+// processLimiter adapts the number of concurrent commands to the OS process limit. The whole program shares
+// one instance.
+type processLimiter struct {
+	mu       sync.Mutex
+	running  int
+	limited  bool      // a command has failed to start with EAGAIN
+	limit    int       // the concurrency limit, if limited is set
+	waiting  list.List // holds chan struct{} values, each closed when its command may start
+	growing  bool      // a timer is pending that will raise limit
+	warnOnce sync.Once
+}
+
+var processes processLimiter
+
+// runThrottled runs the attempt's command with its timeout. If the command processes an item and hits the OS
+// process limit, it waits and starts again. The wait counts neither as an attempt nor towards the timeout.
+func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.Outcome, error) {
+	once := func() (runner.Outcome, error) {
+		limited, cancel := await.Within(ctx, t.Limit, errTimeout)
+		defer cancel()
+		return runner.Run(limited, cmd, t.Lease)
+	}
+	if t.Item == nil {
+		return once()
+	}
+	var lost <-chan struct{}
+	if t.Lease != nil {
+		lost = t.Lease.Lost()
+	}
+	for refused := false; ; refused = true {
+		processes.acquire(ctx, lost, refused)
+		out, err := once()
+		full := errors.Is(err, syscall.EAGAIN)
+		if processes.release(full); !full {
+			return out, err
+		}
+		processes.warnOnce.Do(func() { explainLimit(cmd) })
+	}
+}
+
+func explainLimit(cmd runner.Command) {
+	warn := cmd.OnWarning
+	if warn == nil {
+		warn = cmd.OnMessage
+	}
+	if warn != nil {
+		warn(raiseProcessLimit.With())
+	}
+}
+
+// acquire blocks until a command may start, and counts it as running. It also returns, still counting the
+// command, if ctx is done or the lease is lost. If refused is set, the command has already hit the limit and
+// goes to the front of the queue.
+func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, refused bool) {
+	turn := make(chan struct{})
+	r.mu.Lock()
+	place := r.waiting.PushBack(turn)
+	if refused {
+		r.waiting.MoveToFront(place)
+	}
+	r.admit()
+	r.mu.Unlock()
+	select {
+	case <-turn:
+		return
+	case <-ctx.Done():
+	case <-lost:
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	select {
+	case <-turn:
+	default:
+		r.waiting.Remove(place)
+		r.running++
+	}
+}
+
+// release stops counting a command. If full is set, the command hit the OS process limit, and the concurrency
+// limit drops to the number of commands still running.
+func (r *processLimiter) release(full bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.running--; full {
+		r.limited, r.limit = true, r.running
+	}
+	r.admit()
+}
+
+func (r *processLimiter) admit() {
+	for r.waiting.Len() > 0 && (!r.limited || r.running < r.limit) {
+		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan struct{})
+		close(turn)
+		r.running++
+	}
+	if r.waiting.Len() > 0 && !r.growing {
+		r.growing = true
+		time.AfterFunc(growEvery, r.grow)
+	}
+}
+
+func (r *processLimiter) grow() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.growing = false
+	r.limit++
+	r.admit()
+}

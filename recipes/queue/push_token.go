@@ -1,0 +1,138 @@
+package queue
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+	"github.com/zooctl/zooctl/recipes/internal/txn"
+)
+
+// pushToken is an idempotency token: a persistent znode that is created before a push and deleted by the push
+// transaction. The transaction can therefore be applied at most once, and any session can check whether it
+// was, so a push can be resumed on a new session.
+type pushToken struct {
+	path        string
+	parentCzxid int64     // detects that the token's parent was recreated
+	since       int64     // a zxid from before the push
+	created     time.Time // wall-clock time, which keeps advancing while the machine sleeps
+}
+
+const (
+	tokenPrefix = "ticket-"
+	// Tokens left behind by killed producers are deleted after tokenLifetime. A producer accepts a missing
+	// token as proof of its push only for the much shorter tokenTrustPeriod.
+	tokenLifetime    = 24 * time.Hour
+	tokenTrustPeriod = time.Hour
+	// tokenDeleteTimeout bounds the time that a failed push spends deleting its token.
+	tokenDeleteTimeout = time.Second
+)
+
+var errTokenInconclusive = errors.New("another client may have deleted the ticket of the push")
+
+// createToken creates an idempotency token. It returns nil if the push has to proceed without one: the queue
+// is new, the client lacks delete permission, or the token would cost an extra round trip.
+func (q *Queue) createToken(ctx context.Context) *pushToken {
+	now, dir := time.Now().Round(0), q.metaPath(recipelayout.QueuePushing)
+	t := &pushToken{path: ops.Join(dir, tokenPrefix+day(now, 0)+"-"+rand.Text()), created: now}
+	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // the delete in Absent verifies that deleting is permitted
+	_, found, err := q.c.CreateThenRead(session.GuessACL(ctx), create, []string{dir}, nil)
+	if isOutcomeUnknown(err) || (err == nil && found[0].Err != nil) {
+		q.deleteToken(ctx, t)
+		return nil
+	}
+	if err != nil {
+		return nil
+	}
+	t.parentCzxid, t.since = found[0].Stat.Czxid, found[0].Stat.Pzxid
+	q.removeOldTokens(ctx, t, found[0].Children, tokenLifetime)
+	return t
+}
+
+// deleteToken deletes an unused token, even if ctx is done.
+func (q *Queue) deleteToken(ctx context.Context, t *pushToken) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tokenDeleteTimeout)
+	defer cancel()
+	_ = q.c.DeleteSurely(ctx, t.path) // otherwise a later push deletes it
+}
+
+// removeOldTokens deletes the tokens among names that are older than own by at least lifetime. The date in
+// each name avoids reading recent tokens, but the decision is based on server timestamps.
+func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []string, lifetime time.Duration) {
+	paths := []string{own.path}
+	for _, name := range names {
+		if strings.HasPrefix(name, tokenPrefix) && name < tokenPrefix+day(own.created, -1) && len(paths) <= maxInFlight {
+			paths = append(paths, q.metaPath(recipelayout.QueuePushing, name))
+		}
+	}
+	if len(paths) == 1 {
+		return
+	}
+	found, err := q.c.ReadAll(ctx, paths, ops.Want{Stat: true})
+	if err != nil || found[0].Err != nil {
+		return
+	}
+	_ = forEachConcurrently(found, func(i int, f *ops.Found) error { // a later push tries again
+		if i == 0 || f.Err != nil || found[0].Stat.Ctime-f.Stat.Ctime < lifetime.Milliseconds() {
+			return nil
+		}
+		return q.c.Delete(ctx, paths[i], ops.Any)
+	})
+}
+
+// pushWithToken applies a push exactly once, even across a session loss.
+func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushToken) error {
+	all := slices.Concat([]wire.MultiOp{txn.Delete(t.path)}, push)
+	unanswered := false
+	err := q.write(ctx, all, func() (bool, error) {
+		unanswered = true
+		return q.isTokenUsed(ctx, t)
+	})
+	bad, _ := errors.AsType[*ops.Error](err)
+	gone := errors.Is(err, ops.ErrNoNode) && bad.Path == t.path
+	switch {
+	case err == nil, isOutcomeUnknown(err):
+		return err
+	case gone && unanswered: // an earlier attempt may have been applied late
+		if used, _ := q.isTokenUsed(ctx, t); !used {
+			return &ops.Error{Op: "queue", Path: q.path, Err: ops.ErrOutcomeUnknown}
+		}
+		return nil
+	case gone: // a user has deleted it
+		_, err = q.pushOnce(ctx, push, "")
+		return err
+	}
+	q.deleteToken(ctx, t)
+	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries { // Apache ZooKeeper repeats the last number
+		return q.errSequenceExhausted()
+	}
+	return err
+}
+
+// isTokenUsed reports whether the push transaction has deleted its token.
+func (q *Queue) isTokenUsed(ctx context.Context, t *pushToken) (bool, error) {
+	names, dir, err := q.c.Children(ctx, ops.Parent(t.path))
+	switch {
+	case err != nil, slices.Contains(names, ops.Base(t.path)):
+		return false, err
+	case dir.Czxid != t.parentCzxid, time.Since(t.created) > tokenTrustPeriod:
+		return false, errTokenInconclusive
+	}
+	// The push would have changed the entries too. A change by another client looks the same.
+	entries, _, err := q.c.Exists(ctx, q.entries)
+	switch {
+	case errors.Is(err, ops.ErrNoAuth): // producers are not required to have read permission
+	case err != nil:
+		return false, err
+	case entries.Pzxid <= t.since:
+		return false, errTokenInconclusive
+	}
+	return true, nil
+}

@@ -1,0 +1,89 @@
+package recipes
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/zk/recipelayout"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/internal/reread"
+	"github.com/zooctl/zooctl/recipes/lease"
+)
+
+// Ask sends a revocation request to the holders of a lock, asking them to release it as soon as possible, and
+// returns the holders. A holder can check for the request with [Contended] or, in Curator, with a
+// RevocationListener. Holders may ignore the request.
+func Ask(ctx context.Context, c *ops.Conn, path string) ([]Queued, error) {
+	queue, err := Contenders(ctx, c, path)
+	if err != nil {
+		return nil, err
+	}
+	var told []Queued
+	for _, q := range queue {
+		if !q.First {
+			continue
+		}
+		if err := requestRevocation(ctx, c, q.Node); err != nil {
+			return told, err
+		}
+		told = append(told, q)
+	}
+	return told, nil
+}
+
+func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
+	for {
+		data, stat, err := c.Get(ctx, node)
+		if err == nil {
+			who, yes := recipelayout.ParseRevocation(data)
+			if yes {
+				return nil
+			}
+			text := who + "\n" + recipelayout.Revoke
+			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a Curator znode: its listener requires the data to equal the request exactly
+				text = recipelayout.Revoke
+			}
+			_, err = c.Set(ctx, node, []byte(text), stat.Version)
+		}
+		switch {
+		case err == nil, errors.Is(err, ops.ErrNoNode): // the holder has released the lock
+			return nil
+		case !reread.ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
+			return err
+		}
+	}
+}
+
+// Break forcibly deletes the znodes of a lock's holder or waiter. The next client gets the lock immediately.
+// The old holder notices only at its next heartbeat, so two clients may work under the lock until then.
+func Break(ctx context.Context, c *ops.Conn, q Queued) error {
+	if err := c.DeleteSurely(ctx, append([]string{q.Node}, q.Also...)...); err != nil {
+		return err
+	}
+	return c.Err() // DeleteSurely also succeeds if the session has ended
+}
+
+// Contended returns how many clients wait for the lock that is held by znode node, and whether [Ask] was
+// called for it. It fails with [lease.ErrDeleted] if the znode does not exist.
+func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, wanted bool, err error) {
+	queue, err := Contenders(ctx, c, ops.Parent(node))
+	if err != nil {
+		return 0, false, err
+	}
+	var held *Queued
+	for i, q := range queue {
+		switch {
+		case q.Node == node, slices.Contains(q.Also, node):
+			held = &queue[i]
+		case held != nil && !(held.Shared && q.Shared):
+			waiting++
+		}
+	}
+	if held == nil {
+		return 0, false, lease.ErrDeleted
+	}
+	return waiting, held.Asked, nil
+}

@@ -1,0 +1,378 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
+)
+
+// Process describes an operating system process.
+type Process struct {
+	PID, Parent, Group int
+	Name               string
+	State              byte          // as ps shows it; 0 if the process is hidden
+	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
+
+	ignored uint64 // bit mask of ignored signals
+	ended   bool   // a zombie without threads
+	helper  helper
+	nested  bool // a descendant of a nested zooctl's watchdog
+}
+
+// helper classifies the support processes of a zooctl that runs inside the job. They must outlive the job to
+// release that zooctl's locks, and then exit on their own. They are therefore neither terminated nor waited
+// for.
+type helper int
+
+const (
+	noHelper helper = iota
+	nestedWatchdog
+	scriptHolder // the background process of 'lock hold' and similar commands
+)
+
+// outerShutdownSignal notifies a nested watchdog that the outer job is being terminated. Watchdogs of older
+// zooctl versions ignore it.
+const outerShutdownSignal = syscall.SIGALRM
+
+// identity identifies a process even if its PID is reused.
+type identity struct {
+	pid   int
+	began time.Duration
+}
+
+func (p Process) identity() identity { return identity{p.PID, p.Began} }
+
+func (p Process) ignores(s syscall.Signal) bool { return p.ignored&(1<<(s-1)) != 0 }
+
+func (p Process) label() string { return p.Name + " (" + strconv.Itoa(max(p.PID, -p.PID)) + ")" }
+
+// processTree tracks the processes of a job.
+type processTree struct {
+	mainPID, group int
+	unreported     []int               // candidates for the job's group if the watchdog died before reporting it
+	roots          func() []int        // lists the job's top-level PIDs; nil in a watchdog, where all children count
+	subreaper      *subreaper          // the parent of the job, or nil for this process
+	status         *syscall.WaitStatus // exit status of the main process, or nil while it runs
+	leader         int                 // PID of the group's zombie leader until it is reaped; see deadLeader
+	childless      bool                // the job's subreaper has no child left
+
+	sentinel     *Sentinel
+	wantSentinel bool
+	terminal     bool             // the job has a controlling terminal
+	env          []string         // environment for signal sentinels
+	seen         []syscall.Signal // unreported signals that reached the sentinel or stopped the main process
+
+	terminated, refused map[identity]bool
+	hasSigterm          bool // the SIGTERM being forwarded already reached the whole systemd unit
+}
+
+// event is a message from a subreaper: the result of starting a job, or a state change of its children.
+type event struct {
+	errno          syscall.Errno // why the start failed, or 0
+	mainPID, group int32
+	status         syscall.WaitStatus // status of the main process, if changed is set
+	changed        bool
+	childless      bool
+}
+
+// reap collects the children of this process that have stopped or ended.
+func (f *processTree) reap() {
+	if f.sentinel != nil {
+		f.recordSentinel(f.sentinel.next(syscall.WNOHANG))
+	}
+	for _, target := range f.reapable() {
+		for {
+			var status syscall.WaitStatus
+			pid, err := syscall.Wait4(target, &status, syscall.WNOHANG|syscall.WUNTRACED, nil)
+			if err == syscall.EINTR {
+				continue
+			}
+			if err != nil && f.status == nil { // another part of the program has reaped it
+				pid, status = f.mainPID, syscall.WaitStatus(0xff<<8)
+			}
+			if pid == f.mainPID {
+				f.recordMainStatus(status)
+			} else if f.sentinel != nil && pid == f.sentinel.PID {
+				f.recordSentinel(f.sentinel.interpret(status))
+			}
+			if pid <= 0 || err != nil {
+				f.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
+				break
+			}
+		}
+	}
+}
+
+func (f *processTree) recordMainStatus(status syscall.WaitStatus) {
+	switch by, stopped := stoppedBy(status); {
+	case f.status != nil:
+	case stopped:
+		f.seen = append(f.seen, by)
+	default:
+		f.status = &status
+		f.reapLeader()
+	}
+}
+
+// stoppedBy returns the signal that has stopped a process. On macOS, status.Stopped is false for SIGSTOP.
+func stoppedBy(status syscall.WaitStatus) (s syscall.Signal, stopped bool) {
+	return syscall.Signal(status >> 8 & 0xff), status&0xff == 0x7f
+}
+
+func (f *processTree) recordSentinel(s syscall.Signal, ended bool) {
+	if s != 0 {
+		f.seen = append(f.seen, s)
+	}
+	if ended {
+		// Do not restart a sentinel that failed or was terminated with the job, or it would restart in a
+		// loop.
+		failed := s == 0 && !f.sentinel.dismissed
+		f.wantSentinel = f.wantSentinel && !failed && s != syscall.SIGTERM && s != syscall.SIGKILL
+		f.sentinel = nil
+	}
+}
+
+// sentinelGroup returns the process group for the signal sentinel. With a terminal, that is the main
+// process's current group. Otherwise the sentinel stays outside: the job may wait to be alone in its group,
+// and its 'kill 0' must not be mistaken for systemd stopping the unit.
+func (f *processTree) sentinelGroup() int {
+	if !f.terminal {
+		return ownSession
+	}
+	if group, err := syscall.Getpgid(f.mainPID); err == nil && f.mainPID > 0 {
+		return group
+	}
+	return f.group
+}
+
+// isSentinelDone reports whether the sentinel is in the wrong group or no longer needed. Keyboard signals
+// matter only while the main process runs. Without a terminal the sentinel stays longer, because systemd may
+// terminate the main process before it signals the sentinel and the others.
+func (f *processTree) isSentinelDone() bool {
+	if f.status == nil {
+		return f.sentinel.Group != f.sentinelGroup()
+	}
+	return f.terminal || len(f.living(shutdown.Everyone)) == 0
+}
+
+// awaitsSentinel reports whether the sentinel was asked to exit and is still running.
+func (f *processTree) awaitsSentinel() bool { return f.sentinel != nil && f.sentinel.dismissed }
+
+// maintainSentinel starts or dismisses the sentinel as needed. The job continues if none can be started.
+func (f *processTree) maintainSentinel() {
+	switch {
+	case f.sentinel != nil && f.isSentinelDone():
+		f.sentinel.dismiss()
+	case f.sentinel == nil && f.status == nil && f.wantSentinel:
+		group := f.sentinelGroup()
+		w, err := StartSentinel(group, f.env)
+		if errors.Is(err, syscall.EPERM) { // the command is in its own Unix session, but systemd can still signal it
+			w, err = StartSentinel(ownSession, f.env)
+		}
+		if f.wantSentinel = err == nil; f.wantSentinel {
+			f.sentinel, w.Group = w, group
+		}
+	}
+}
+
+func (f *processTree) killSentinel() {
+	if f.sentinel != nil {
+		_ = syscall.Kill(f.sentinel.PID, syscall.SIGKILL) // signalling our own child cannot fail
+		f.sentinel.Finish()
+		f.sentinel = nil
+	}
+}
+
+// anyChild makes wait4 wait for any child.
+const anyChild = -1
+
+// reapable returns the children to wait for. Outside a watchdog, other parts of the program have children
+// too.
+func (f *processTree) reapable() []int {
+	switch {
+	case f.subreaper != nil:
+		return nil
+	case f.roots == nil:
+		return []int{anyChild}
+	case f.status == nil:
+		return []int{f.mainPID}
+	}
+	return f.roots()
+}
+
+func (f *processTree) reapLeader() {
+	if f.leader > 0 {
+		reapClone(f.leader)
+		f.leader = 0
+	}
+}
+
+// inGroup reports whether p is in the command's group. A command such as timeout or setsid makes one of its own.
+func (f *processTree) inGroup(p Process) bool {
+	return p.Group == f.group || p.Group == f.mainPID || slices.Contains(f.unreported, p.Group)
+}
+
+// remaining reports which processes still run after the main process. A walk of the process tree can miss a
+// concurrent fork, so the results of wait4 and kill take precedence where available.
+func (f *processTree) remaining() shutdown.Remaining {
+	if f.status == nil || f.awaitsSentinel() {
+		return shutdown.Remaining{Group: true, Any: true}
+	}
+	if f.childless {
+		return shutdown.Remaining{}
+	}
+	var left shutdown.Remaining
+	var zombies, helpers bool
+	for _, p := range f.processes() {
+		switch {
+		case p.helper != noHelper:
+			helpers = true
+		case p.ended && p.Parent != f.parent(): // a child counts until it is reaped
+			zombies = zombies || f.inGroup(p)
+		default:
+			left.Any = true
+			left.Group = left.Group || f.inGroup(p)
+		}
+	}
+	if !zombies && len(f.liveGroups()) > 0 {
+		left.Group = true
+	}
+	hasChild := adoptsOrphans && f.roots == nil
+	left.Any = left.Any || left.Group || (hasChild && !helpers)
+	return left
+}
+
+// parent returns the process that reaps the job.
+func (f *processTree) parent() int {
+	if f.subreaper != nil {
+		return f.subreaper.pid
+	}
+	return os.Getpid()
+}
+
+// liveGroups returns the command's process groups that are not empty. Their leaders are gone once the main
+// process has exited, so a process whose PID equals a group ID means that the ID has been reused.
+func (f *processTree) liveGroups() []int {
+	return slices.DeleteFunc([]int{f.group, f.mainPID}, func(id int) bool {
+		return !groupExists(id) || (adoptsOrphans && f.status != nil && syscall.Kill(id, 0) != syscall.ESRCH)
+	})
+}
+
+func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall.ESRCH }
+
+// processes returns the job's processes. After the main process exits it omits the sentinel, which must not
+// count as a leftover.
+func (f *processTree) processes() []Process {
+	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.sentinel != nil && p.PID == f.sentinel.PID })
+}
+
+// living returns the processes of a target, parents before their children.
+func (f *processTree) living(to shutdown.Target) []Process {
+	return slices.DeleteFunc(f.processes(), func(p Process) bool { return p.ended || p.helper != noHelper || !f.selects(to, p) })
+}
+
+func (f *processTree) selects(to shutdown.Target, p Process) bool {
+	switch to {
+	case shutdown.Group:
+		return f.inGroup(p)
+	case shutdown.Daemons:
+		return !f.inGroup(p)
+	case shutdown.Background:
+		return p.ignores(syscall.SIGINT) && p.ignores(syscall.SIGQUIT)
+	case shutdown.Nohup:
+		return p.ignores(syscall.SIGHUP)
+	}
+	return to == shutdown.Everyone
+}
+
+func (f *processTree) names(to shutdown.Target) (names []string) {
+	for _, p := range f.living(to) {
+		names = append(names, p.label())
+	}
+	return names
+}
+
+// signal sends a signal and returns the processes for which permission was denied for the first time. Where
+// possible it signals a whole process group. That also reaches a child that is being forked, and a script
+// cannot see its child exit before it receives the signal itself.
+func (f *processTree) signal(send shutdown.Send) (refused []string) {
+	if f.terminated == nil {
+		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
+	}
+	members := f.processes()
+	if send.Signal == syscall.SIGTERM && f.hasSigterm {
+		for _, p := range members {
+			f.terminated[p.identity()] = f.terminated[p.identity()] || isInOwnUnit(p.PID)
+		}
+	}
+	targets, wholeGroups := f.targets(send, members)
+	for _, p := range targets {
+		if isFatal(send.Signal) && !f.refused[p.identity()] && isSignalDenied(p.PID) {
+			f.refused[p.identity()] = true
+			refused = append(refused, p.label())
+		}
+	}
+	signalled := map[int]bool{}
+	for _, p := range targets {
+		pid := p.PID
+		if group, err := syscall.Getpgid(pid); wholeGroups[p.Group] && (err != nil || group == p.Group) {
+			pid = -p.Group
+		}
+		if !signalled[pid] {
+			signalled[pid] = true
+			deliver(pid, send.Signal)
+		}
+	}
+	for _, p := range members {
+		if p.helper == nestedWatchdog && !p.nested && send.Final && send.To == shutdown.Everyone && !f.hasSigterm {
+			_ = syscall.Kill(p.PID, outerShutdownSignal) // it may have exited
+		}
+	}
+	return refused
+}
+
+func isFatal(s syscall.Signal) bool { return s == syscall.SIGKILL || shutdown.IsTermination(s) }
+
+// targets returns the processes to signal, and the process groups that consist only of such processes.
+func (f *processTree) targets(send shutdown.Send, members []Process) (targets []Process, wholeGroups map[int]bool) {
+	wholeGroups = map[int]bool{f.group: true, f.mainPID: true}
+	var spared []int
+	passedOn := send.Signal != syscall.SIGKILL && send.Signal != syscall.SIGSTOP && send.Signal != syscall.SIGCONT
+	for _, p := range members {
+		if p.PID == p.Group {
+			wholeGroups[p.Group] = true
+		}
+		switch {
+		case p.ended:
+		case p.helper != noHelper, !f.selects(send.To, p), p.nested && passedOn, // the nested zooctl forwards the signal
+			send.Signal == syscall.SIGTERM && f.terminated[p.identity()]:
+			spared = append(spared, p.Group)
+		default:
+			targets = append(targets, p)
+			f.terminated[p.identity()] = f.terminated[p.identity()] || send.Signal == syscall.SIGTERM
+		}
+	}
+	for _, group := range append(spared, 0) { // 0 is unknown
+		delete(wholeGroups, group)
+	}
+	return targets, wholeGroups
+}
+
+// deliver sends s. A termination signal is followed by SIGCONT, because a stopped process would not handle
+// it. Errors are ignored since the process may have exited.
+func deliver(pid int, s syscall.Signal) {
+	_ = syscall.Kill(pid, s)
+	if shutdown.IsTermination(s) {
+		_ = syscall.Kill(pid, syscall.SIGCONT)
+	}
+}
+
+// wholeGroup stands for the processes of a group where they cannot be listed.
+func wholeGroup(id int) Process { return Process{PID: -id, Group: id, Name: "process group"} }

@@ -1,8 +1,0 @@
-//go:build unix && !darwin
-
-package watchdog
-
-import "syscall"
-
-// refusesSignals reports whether this process may not signal a process, or for a negative pid a group.
-func refusesSignals(pid int) bool { return syscall.Kill(pid, 0) == syscall.EPERM }

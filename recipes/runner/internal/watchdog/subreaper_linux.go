@@ -1,0 +1,188 @@
+package watchdog
+
+import (
+	"io"
+	"os"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"unsafe"
+)
+
+// CanShare reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
+// only these architectures.
+const CanShare = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
+
+// subreaper is the parent process of one job at a time in a shared watchdog. Each parallel job needs its own
+// subreaper so that its orphans can be told apart, and a full watchdog per job would cost six threads. A
+// subreaper is a single-threaded fork of the watchdog; see [sharedState.serve]. It makes no decisions and
+// dies with the watchdog.
+type subreaper struct {
+	pid    int
+	memory []byte // shared mapping: a sharedState followed by the data that it points to
+	shared *sharedState
+	pipe   *os.File
+	events chan event
+	writer int // write end of pipe; the watchdog and its subreapers share one descriptor table
+}
+
+// spaceFor returns the shared memory size needed to start job.
+func spaceFor(job Job) int {
+	size := int(unsafe.Sizeof(sharedState{})) + len(job.Path) + len(job.Dir) + 8*wordSize
+	for _, texts := range [][]string{job.Argv, job.Env} {
+		for _, text := range texts {
+			size += wordSize + len(text) + 1
+		}
+	}
+	return size
+}
+
+const wordSize = int(unsafe.Sizeof(uintptr(0)))
+
+// reapMu serializes waits for killed subreapers. Each wait occupies a thread, and many subreapers are killed
+// exactly when the process limit allows no more threads.
+var reapMu sync.Mutex
+
+// startSubreaper starts a subreaper with enough shared memory for job and for most later jobs.
+func startSubreaper(job Job) (*subreaper, error) {
+	memory, err := syscall.Mmap(-1, 0, spaceFor(job)+256<<10, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
+	if err != nil {
+		return nil, err
+	}
+	ends, err := NewPipe()
+	if err != nil {
+		_ = syscall.Munmap(memory) // cannot fail for a valid mapping
+		return nil, err
+	}
+	_ = syscall.SetNonblock(ends[0], true) // cannot fail for an open descriptor
+	k := &subreaper{
+		memory: memory, shared: (*sharedState)(unsafe.Pointer(&memory[0])),
+		pipe: os.NewFile(uintptr(ends[0]), "keeper"), writer: ends[1], events: make(chan event, 1),
+	}
+	go k.receive() // runs until stop is called
+	o := k.shared
+	o.watchdogPID, o.events, o.fileLimit = uintptr(os.Getpid()), uintptr(k.writer), jobsFileLimit()
+	o.pageSize = uintptr(syscall.Getpagesize())
+	copy(o.name[:], processName)
+	for _, s := range append([]syscall.Signal{syscall.SIGCHLD, syscall.SIGCONT}, relayed...) {
+		o.awaited |= 1 << (s - 1)
+	}
+	pid, errno := o.fork()
+	if errno != 0 {
+		k.stop()
+		return nil, errno
+	}
+	k.pid = int(pid)
+	_, _, _ = syscall.RawSyscall(syscall.SYS_MADVISE, uintptr(unsafe.Pointer(o)), uintptr(len(memory)), syscall.MADV_DONTFORK) // later subreapers must not inherit this mapping
+	return k, nil
+}
+
+// jobsFileLimit returns the open file limit that this process started with. Go raises the limit at startup
+// and restores it only for an exec, so this function attempts an exec that is bound to fail.
+var jobsFileLimit = sync.OnceValue(func() (original syscall.Rlimit) {
+	var raised syscall.Rlimit
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &raised) // the resource exists
+	_ = syscall.Exec("", []string{""}, nil)
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &original)
+	_ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &raised)
+	return original
+})
+
+func (k *subreaper) receive() {
+	defer close(k.events)
+	for {
+		var e event
+		if _, err := io.ReadFull(k.pipe, unsafe.Slice((*byte)(unsafe.Pointer(&e)), unsafe.Sizeof(e))); err != nil {
+			return
+		}
+		k.events <- e
+	}
+}
+
+func (k *subreaper) hasRoomFor(job Job) bool { return spaceFor(job) <= len(k.memory) }
+
+// startJob asks an idle subreaper to start a job. The next event carries the result.
+func (k *subreaper) startJob(job Job) {
+	o := k.shared
+	free := arena{k.memory[unsafe.Sizeof(*o):]}
+	argv, env := free.words(len(job.Argv)+1), free.words(len(job.Env)+1)
+	for i, text := range job.Argv {
+		argv[i] = free.cString(text)
+	}
+	for i, text := range job.Env {
+		env[i] = free.cString(text)
+	}
+	calls := append(o.job[:0],
+		call{trap: syscall.SYS_CLONE, a: vforkFlags | uintptr(syscall.SIGCHLD)},
+		call{trap: syscall.SYS_SETPGID}, // joinGroup
+		call{trap: syscall.SYS_PRCTL, a: syscall.PR_SET_PDEATHSIG, b: uintptr(syscall.SIGTERM)},
+	)
+	if len(job.Files) > 3 {
+		calls = append(calls, call{trap: syscall.SYS_IOCTL, a: uintptr(job.Files[3]), b: syscall.TIOCSPGRP, c: uintptr(unsafe.Pointer(&o.event.group))})
+	}
+	if job.Dir != "" {
+		calls = append(calls, call{trap: syscall.SYS_CHDIR, a: free.cString(job.Dir)})
+	}
+	for to, from := range job.Files[:3] {
+		calls = append(calls, call{trap: syscall.SYS_DUP3, a: uintptr(from), b: uintptr(to)})
+	}
+	_ = append(calls,
+		call{trap: syscall.SYS_PRLIMIT64, b: syscall.RLIMIT_NOFILE, c: uintptr(unsafe.Pointer(&o.fileLimit))},
+		call{trap: syscall.SYS_RT_SIGPROCMASK, a: setMask, b: uintptr(unsafe.Pointer(&o.mask)), d: maskSize},
+		call{trap: syscall.SYS_EXECVE, a: free.cString(job.Path), b: uintptr(unsafe.Pointer(&argv[0])), c: uintptr(unsafe.Pointer(&env[0]))},
+	)
+	atomic.StoreUint32(&o.pending, 1)
+	k.wake()
+}
+
+// arena allocates from the shared memory that follows the sharedState.
+type arena struct{ rest []byte }
+
+// words allocates n zeroed words. For alignment, call it before cString.
+func (a *arena) words(n int) []uintptr {
+	words := unsafe.Slice((*uintptr)(unsafe.Pointer(&a.rest[0])), n)
+	clear(words)
+	a.rest = a.rest[n*wordSize:]
+	return words
+}
+
+// cString copies s into the arena with a trailing NUL and returns its address.
+func (a *arena) cString(s string) uintptr {
+	address := uintptr(unsafe.Pointer(&a.rest[0]))
+	a.rest[copy(a.rest, s)] = 0
+	a.rest = a.rest[len(s)+1:]
+	return address
+}
+
+func (k *subreaper) wake() { _ = syscall.Kill(k.pid, syscall.SIGCONT) }
+
+// isAlive reports whether the subreaper is alive, and resumes it if it was suspended.
+func (k *subreaper) isAlive() bool {
+	if k.pid > 0 {
+		var status syscall.WaitStatus
+		switch pid, _ := syscall.Wait4(k.pid, &status, syscall.WNOHANG|syscall.WUNTRACED, nil); {
+		case pid <= 0:
+		case status.Stopped():
+			k.wake()
+		default:
+			k.pid = 0
+		}
+	}
+	return k.pid > 0
+}
+
+// stop kills the subreaper and waits for it. Its children are reparented.
+func (k *subreaper) stop() {
+	if k.pid > 0 {
+		_ = syscall.Kill(k.pid, syscall.SIGKILL) // signalling our own child cannot fail
+		reapMu.Lock()
+		reapClone(k.pid)
+		reapMu.Unlock()
+	}
+	_ = syscall.Close(k.writer)
+	_ = k.pipe.Close()
+	for range k.events { // until receive has ended
+	}
+	_ = syscall.Munmap(k.memory) // cannot fail for a valid mapping
+}

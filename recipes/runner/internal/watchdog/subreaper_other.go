@@ -1,0 +1,19 @@
+//go:build unix && !linux
+
+package watchdog
+
+import "syscall"
+
+// CanShare reports whether one watchdog can run jobs in parallel. That needs Linux subreapers.
+const CanShare = false
+
+type subreaper struct {
+	pid    int
+	events chan event
+}
+
+func startSubreaper(Job) (*subreaper, error) { return nil, syscall.ENOSYS }
+func (*subreaper) hasRoomFor(Job) bool       { return false }
+func (*subreaper) startJob(Job)              {}
+func (*subreaper) isAlive() bool             { return false }
+func (*subreaper) stop()                     {}

@@ -1,0 +1,199 @@
+package watchdog
+
+import (
+	"syscall"
+	"unsafe"
+)
+
+// The code in this file runs in a subreaper, a fork that lacks Go's other threads and must not enter the
+// runtime. Nothing here may allocate or grow the stack, and all signals stay blocked.
+
+// sharedState is the memory that a watchdog shares with a subreaper. The watchdog writes to it only while the
+// subreaper has no job.
+type sharedState struct {
+	watchdogPID, events uintptr // the watchdog's PID, and the pipe to the watchdog
+	awaited             uint64  // mask of the signals that the subreaper waits for
+	name                [16]byte
+	pageSize            uintptr
+	fileLimit           syscall.Rlimit
+	pending             uint32   // 1 if job is to start
+	job                 [12]call // the system calls that start the command, from fork to exec
+
+	// The remaining fields are private to the subreaper.
+	mask   uint64 // signal mask for jobs
+	action [4]uint64
+	leader [2]call
+	status syscall.WaitStatus
+	event  event
+}
+
+type call struct{ trap, a, b, c, d uintptr }
+
+const (
+	joinGroup  = 1 // index of setpgid in sharedState.job
+	vforkFlags = syscall.CLONE_VM | syscall.CLONE_VFORK
+	setMask    = 2 // SIG_SETMASK
+	maskSize   = 8
+	ignored    = 1 // SIG_IGN
+)
+
+//go:nosplit
+//go:norace
+func raw(trap, a, b, c, d uintptr) (uintptr, syscall.Errno) {
+	result, _, errno := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
+	return result, errno
+}
+
+// do makes a system call and ignores errors, from which the subreaper could not recover.
+//
+//go:nosplit
+//go:norace
+func do(trap, a, b, c, d uintptr) uintptr {
+	result, _, _ := syscall.RawSyscall6(trap, a, b, c, d, 0, 0)
+	return result
+}
+
+// fork starts the subreaper.
+//
+//go:nosplit
+//go:norace
+func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
+	o.action[0] = ^uint64(0)
+	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.action)), uintptr(unsafe.Pointer(&o.mask)), maskSize)
+	if pid, errno = raw(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0); errno == 0 && pid == 0 {
+		o.prepare()
+		o.dropHeap()
+		o.serve()
+	}
+	do(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&o.mask)), 0, maskSize)
+	return pid, errno
+}
+
+//go:nosplit
+//go:norace
+func (o *sharedState) prepare() {
+	do(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0, 0)
+	if do(syscall.SYS_GETPPID, 0, 0, 0, 0) != o.watchdogPID {
+		do(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0)
+	}
+	do(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
+	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
+	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // so that an outer zooctl recognizes it as a watchdog
+	// A command must not run Go's handlers before its exec.
+	for s := uintptr(1); s <= 8*maskSize; s++ {
+		if do(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != ignored {
+			o.action[0], o.action[1] = 0, 0
+			do(syscall.SYS_RT_SIGACTION, s, uintptr(unsafe.Pointer(&o.action)), 0, maskSize)
+		}
+	}
+	o.leader[0].trap, o.leader[0].a = syscall.SYS_CLONE, vforkFlags
+	o.leader[1].trap = syscall.SYS_EXIT_GROUP
+}
+
+// dropHeap frees the subreaper's copy of the watchdog's heap, except for the pages of its stack.
+//
+//go:nosplit
+//go:norace
+func (o *sharedState) dropHeap() {
+	const arenaSize = 64 << 20 // Go reserves its heap in such aligned pieces
+	var onStack byte
+	page := uintptr(unsafe.Pointer(&onStack)) &^ (o.pageSize - 1)
+	arena, low, high := page&^(arenaSize-1), page-o.pageSize, page+2*o.pageSize
+	if arena < low && high < arena+arenaSize {
+		do(syscall.SYS_MADVISE, arena, low-arena, syscall.MADV_DONTNEED, 0)
+		do(syscall.SYS_MADVISE, high, arena+arenaSize-high, syscall.MADV_DONTNEED, 0)
+	}
+}
+
+// serve starts commands, reaps children, and passes signals on to the watchdog. It never returns.
+//
+//go:nosplit
+//go:norace
+func (o *sharedState) serve() {
+	for {
+		if o.pending == 1 {
+			o.pending = 0
+			o.start()
+		}
+		switch s, errno := raw(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&o.awaited)), 0, 0, maskSize); {
+		case errno != 0:
+		case s == uintptr(syscall.SIGCHLD):
+			o.reap()
+		case s != uintptr(syscall.SIGCONT):
+			do(syscall.SYS_KILL, o.watchdogPID, s, 0, 0)
+		}
+	}
+}
+
+// start starts a command in a new group, which it does not lead: see deadLeader.
+//
+//go:nosplit
+//go:norace
+func (o *sharedState) start() {
+	e := &o.event
+	e.mainPID, e.changed, e.childless = 0, false, false
+	leader := o.vfork(&o.leader[0])
+	if leader > 0 {
+		do(syscall.SYS_SETPGID, leader, leader, 0, 0)
+		e.group, o.job[joinGroup].b = int32(leader), leader
+		first := o.vfork(&o.job[0])
+		do(syscall.SYS_WAIT4, leader, 0, syscall.WALL, 0)
+		if e.errno == 0 {
+			e.mainPID = int32(first)
+		} else if first > 0 {
+			do(syscall.SYS_WAIT4, first, 0, syscall.WALL, 0)
+		}
+	}
+	do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+}
+
+// vfork makes the first call, a clone, and has the child make those after it, up to an exec or an exit. It returns the
+// child or 0, and sets event.errno.
+//
+// The child runs on the subreaper's stack, while the subreaper waits in the clone. One statement makes all calls, so the
+// child leaves the same return addresses there that the subreaper needs.
+//
+//go:nosplit
+//go:norace
+//go:nocheckptr
+func (o *sharedState) vfork(first *call) uintptr {
+	const maxChildResult = 2 // the largest result in the child, from dup3 for stderr; larger values are PIDs
+	o.event.errno = 0
+	for c := first; ; {
+		switch result, errno := raw(c.trap, c.a, c.b, c.c, c.d); {
+		case errno == 0 && result > maxChildResult:
+			return result
+		case errno == 0:
+			c = (*call)(unsafe.Add(unsafe.Pointer(c), unsafe.Sizeof(*c)))
+		case c == first:
+			o.event.errno = errno
+			return 0
+		default:
+			o.event.errno, c = errno, &o.leader[1]
+		}
+	}
+}
+
+// reap reaps exited children, and reports when the main process changes state or none is left.
+//
+//go:nosplit
+//go:norace
+func (o *sharedState) reap() {
+	e := &o.event
+	if e.mainPID == 0 || e.childless {
+		return
+	}
+	for e.changed = false; ; {
+		pid, errno := raw(syscall.SYS_WAIT4, ^uintptr(0), uintptr(unsafe.Pointer(&o.status)), syscall.WNOHANG|syscall.WUNTRACED|syscall.WALL, 0)
+		if errno != 0 || pid == 0 {
+			e.childless = errno == syscall.ECHILD
+			break
+		}
+		if pid == uintptr(e.mainPID) {
+			e.changed, e.status = true, o.status
+		}
+	}
+	if e.changed || e.childless {
+		do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
+	}
+}

@@ -1,0 +1,344 @@
+//go:build unix
+
+package runner
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
+)
+
+// idleTimeout is how long a watchdog without a session is kept for another job.
+const idleTimeout = time.Second
+
+// watchdogPool holds the watchdogs of one ZooKeeper session, or of all jobs without a session. Idle watchdogs
+// of a session are kept until it ends, because they close the session if this program is killed.
+type watchdogPool struct {
+	conn  *ops.Conn                     // nil for jobs without a session
+	files func() ([2]*os.File, error)   // returns the watchdogs' stdout and stderr
+	spare atomic.Pointer[spareWatchdog] // prestarted; becomes the first watchdog
+
+	// Parallel jobs share one watchdog, in which each job has a slot. These fields are protected by chooseMu.
+	chooseMu    sync.Mutex
+	shared      *watchdogProcess
+	hasNoSlots  bool      // sharing failed, so each job needs its own watchdog
+	noRoomUntil time.Time // until then, the process limit is assumed too low for a watchdog
+
+	// These are protected by pools.mu.
+	idle     []*watchdogProcess
+	busy     int
+	ended    bool // the session has ended
+	orphaned int  // number of jobs whose watchdog was killed
+}
+
+var pools = struct {
+	mu  sync.Mutex
+	all map[*ops.Conn]*watchdogPool
+}{all: map[*ops.Conn]*watchdogPool{}}
+
+// Guard starts a watchdog for a session before any command runs. If this program is killed while it waits for
+// a lock, the watchdog closes the session at once. The watchdog is stopped when the session ends.
+func Guard(c *ops.Conn) error {
+	pools.mu.Lock()
+	p := pools.all[c]
+	guarded := p != nil && p.busy > 0
+	pools.mu.Unlock()
+	if guarded {
+		return nil
+	}
+	p, g, err := borrowWatchdog(c, false)
+	if err == nil {
+		p.giveBack(g)
+	}
+	return err
+}
+
+// borrowWatchdog returns an idle watchdog. The caller must pass it to giveBack or discard.
+func borrowWatchdog(c *ops.Conn, parallel bool) (p *watchdogPool, g *watchdogProcess, err error) {
+	pools.mu.Lock()
+	p, known := pools.all[c]
+	if !known {
+		p = newWatchdogPool(c)
+		pools.all[c] = p
+	}
+	p.busy++
+	parallel = parallel || p.busy > 1
+	pools.mu.Unlock()
+	if !known && c != nil {
+		c.AtEnd(p.endWithSession)
+	}
+	if g, err = p.choose(parallel); err != nil {
+		p.giveBack(nil)
+	}
+	return p, g, err
+}
+
+// choose returns an idle watchdog or slot, creating one if necessary. The first parallel job turns its
+// watchdog into the shared watchdog.
+func (p *watchdogPool) choose(parallel bool) (g *watchdogProcess, err error) {
+	p.chooseMu.Lock()
+	defer p.chooseMu.Unlock()
+	if time.Now().Before(p.noRoomUntil) {
+		return nil, syscall.EAGAIN
+	}
+	if p.shared != nil && !p.shared.isAlive() {
+		p.stopShared()
+	}
+	if n := p.processesNeeded(parallel); n > 0 && !hasRoomFor(n+spareThreads) {
+		return nil, syscall.EAGAIN
+	}
+	sharing := watchdog.CanShare && p.conn != nil && !p.hasNoSlots
+	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
+		return p.shared.addSlot()
+	}
+	if g == nil {
+		g, err = p.start()
+	}
+	if err != nil || !sharing || !parallel || p.shared != nil || g.isSlot {
+		return g, err
+	}
+	p.shared = g
+	return g.addSlot()
+}
+
+// spareThreads is the headroom kept below the process limit, because a Go program crashes if it cannot start
+// a thread.
+const spareThreads = 2
+
+// processesNeeded returns how many further processes and threads choose would start or ask for.
+func (p *watchdogPool) processesNeeded(parallel bool) (n int) {
+	const (
+		perWatchdog = 8 // on a busy machine; otherwise 6
+		forSharing  = 2
+		perSlot     = 2 // a subreaper and a command
+	)
+	switch idle := p.hasIdle(); {
+	case p.shared != nil && idle:
+		return 0
+	case p.shared != nil:
+		return perSlot
+	case !idle && p.spare.Load() == nil:
+		n = perWatchdog
+	}
+	if parallel {
+		n += forSharing + perSlot
+	}
+	return n
+}
+
+func (p *watchdogPool) stopShared() {
+	if p.shared != nil {
+		p.shared.stop()
+		p.shared = nil
+	}
+}
+
+// giveBackUnfit takes back a watchdog that lacked the resources to start a job. If g is a slot, the pool
+// stops using slots.
+func (p *watchdogPool) giveBackUnfit(g *watchdogProcess) {
+	if g.isSlot {
+		p.chooseMu.Lock()
+		p.hasNoSlots = true
+		p.chooseMu.Unlock()
+		g.stop()
+		g = nil
+	}
+	p.giveBack(g)
+}
+
+// disableWatchdogs stops a session's idle watchdogs and starts no new ones for a minute. At the process
+// limit, their threads would leave no room for even one job.
+func disableWatchdogs(c *ops.Conn) {
+	pools.mu.Lock()
+	p := pools.all[c]
+	pools.mu.Unlock()
+	if p == nil {
+		return
+	}
+	p.chooseMu.Lock()
+	defer p.chooseMu.Unlock()
+	pools.mu.Lock()
+	idle, unused := p.idle, p.busy == 0
+	p.idle = nil
+	pools.mu.Unlock()
+	if stopAll(idle); unused {
+		p.stopShared()
+	}
+	if time.Now().After(p.noRoomUntil) {
+		p.noRoomUntil = time.Now().Add(time.Minute)
+	}
+}
+
+func newWatchdogPool(c *ops.Conn) *watchdogPool {
+	if c == nil {
+		return &watchdogPool{files: sync.OnceValues(openNull)}
+	}
+	p := &watchdogPool{conn: c, files: sync.OnceValues(openSessionPipe)}
+	if prepared := spare.Swap(nil); prepared != nil {
+		p.files = prepared.files
+		p.spare.Store(prepared)
+	}
+	return p
+}
+
+// takeUsable returns an idle watchdog that can run a job, or nil.
+func (p *watchdogPool) takeUsable() *watchdogProcess {
+	for {
+		g := p.takeIdle()
+		if g == nil || g.canTakeJob() {
+			return g
+		}
+		g.stop()
+	}
+}
+
+func (p *watchdogPool) hasIdle() bool {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	return len(p.idle) > 0
+}
+
+func (p *watchdogPool) takeIdle() *watchdogProcess {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	if len(p.idle) == 0 {
+		return nil
+	}
+	g := p.idle[len(p.idle)-1]
+	p.idle = p.idle[:len(p.idle)-1]
+	if g.idleTimer != nil {
+		g.idleTimer.Stop()
+	}
+	return g
+}
+
+func (p *watchdogPool) start() (*watchdogProcess, error) {
+	files, err := p.files()
+	if err != nil {
+		return nil, err
+	}
+	var handle []byte
+	if p.conn != nil {
+		if handle, err = json.Marshal(p.conn.SessionHandle()); err != nil { //nolint:gosec // only the watchdog reads it
+			return nil, err
+		}
+	}
+	if prepared := p.spare.Swap(nil); prepared != nil {
+		if g := prepared.claim(string(handle)); g != nil {
+			return g, nil
+		}
+	}
+	return startWatchdog(string(handle), files)
+}
+
+func openNull() ([2]*os.File, error) {
+	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
+	return [2]*os.File{null, null}, err
+}
+
+// openSessionPipe returns the pipe through which a session's watchdogs agree on which of them closes the
+// session, and when. It holds a one-byte token.
+func openSessionPipe() ([2]*os.File, error) {
+	over, live, err := os.Pipe()
+	if err == nil {
+		_, err = live.Write([]byte{0})
+	}
+	return [2]*os.File{live, over}, err
+}
+
+// giveBack undoes borrowWatchdog. If g is not nil, it is kept for the next job.
+func (p *watchdogPool) giveBack(g *watchdogProcess) {
+	p.update(func() {
+		p.busy--
+		if g == nil {
+			return
+		}
+		p.idle = append(p.idle, g)
+		if p.conn == nil {
+			g.idleTimer = time.AfterFunc(idleTimeout, func() { p.stopIfIdle(g) })
+		}
+	})
+}
+
+// discard stops and replaces a borrowed watchdog that has exited or still has children.
+func (p *watchdogPool) discard(g *watchdogProcess) {
+	g.stop()
+	p.replaceWatchdog()
+}
+
+// replaceWatchdog accounts for a borrowed watchdog that was stopped, and makes sure that a live session still
+// has a watchdog.
+func (p *watchdogPool) replaceWatchdog() {
+	p.giveBack(nil)
+	if p.conn != nil && p.conn.Err() == nil {
+		_ = Guard(p.conn) // the next job reports a failure
+	}
+}
+
+// addOrphaned adjusts the number of jobs whose watchdog was killed. While there are any, the token is removed
+// from the session pipe. Otherwise, if this program were killed too, another watchdog would close the session
+// while those jobs still run. The caller must have borrowed a watchdog.
+func (p *watchdogPool) addOrphaned(n int) {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	before := p.orphaned
+	p.orphaned += n
+	switch files, _ := p.files(); {
+	case p.conn == nil:
+	case before == 0:
+		_, _ = files[1].Read(make([]byte, 1)) // watchdogs read the token only after this program dies
+	case p.orphaned == 0:
+		_, _ = files[0].Write([]byte{0}) // on failure, the session is left to expire
+	}
+}
+
+func (p *watchdogPool) stopIfIdle(g *watchdogProcess) {
+	pools.mu.Lock()
+	i := slices.Index(p.idle, g)
+	if i >= 0 {
+		p.idle = slices.Delete(p.idle, i, i+1)
+	}
+	pools.mu.Unlock()
+	if i >= 0 {
+		g.stop()
+	}
+}
+
+func (p *watchdogPool) endWithSession() { p.update(func() { p.ended = true }) }
+
+// update calls change under the lock. If the session has ended, it then stops the unused watchdogs, and
+// removes the pool once none is borrowed.
+func (p *watchdogPool) update(change func()) {
+	pools.mu.Lock()
+	change()
+	var needless []*watchdogProcess
+	if p.ended {
+		needless, p.idle = p.idle, nil
+	}
+	last := p.ended && p.busy == 0 && pools.all[p.conn] == p
+	if last {
+		delete(pools.all, p.conn)
+	}
+	pools.mu.Unlock()
+	stopAll(needless)
+	if last {
+		p.chooseMu.Lock()
+		p.stopShared()
+		p.chooseMu.Unlock()
+		closeFiles(p.files)
+	}
+}
+
+func closeFiles(opened func() ([2]*os.File, error)) {
+	files, _ := opened()
+	for _, f := range files {
+		_ = f.Close()
+	}
+}

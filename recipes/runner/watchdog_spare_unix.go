@@ -1,0 +1,60 @@
+//go:build unix
+
+package runner
+
+import (
+	"os"
+	"sync"
+	"sync/atomic"
+
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
+)
+
+// spareWatchdog is a watchdog that was started ahead of its session.
+type spareWatchdog struct {
+	files   func() ([2]*os.File, error)
+	started func() (*watchdogProcess, error) // waits for the start
+}
+
+var spare atomic.Pointer[spareWatchdog]
+
+// PrepareGuard starts a watchdog in advance for the next session that needs one. A watchdog takes longer to
+// start than a nearby server takes to grant a lock, so call PrepareGuard before opening the session. stop
+// terminates the watchdog unless a session has claimed it.
+func PrepareGuard() (stop func()) {
+	s := &spareWatchdog{files: sync.OnceValues(openSessionPipe)}
+	s.started = sync.OnceValues(func() (*watchdogProcess, error) {
+		files, err := s.files()
+		if err != nil {
+			return nil, err
+		}
+		return startWatchdog("", files)
+	})
+	if !spare.CompareAndSwap(nil, s) {
+		return func() {}
+	}
+	go s.started() //nolint:errcheck // its session or stop waits for it
+	return func() {
+		if !spare.CompareAndSwap(s, nil) {
+			return
+		}
+		if g, err := s.started(); err == nil {
+			g.stop()
+		}
+		closeFiles(s.files)
+	}
+}
+
+// claim sends the session handle to the watchdog and returns the watchdog. It returns nil if the watchdog
+// failed to start or is no longer usable.
+func (s *spareWatchdog) claim(handle string) *watchdogProcess {
+	g, err := s.started()
+	if err != nil {
+		return nil
+	}
+	if !g.canTakeJob() || g.send(watchdog.Request{Kind: watchdog.SetSessionHandle, Ticket: handle}) != nil {
+		g.stop()
+		return nil
+	}
+	return g
+}

@@ -1,0 +1,190 @@
+//go:build unix
+
+package runner
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/reexec"
+	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
+)
+
+const watchdogRole = "guard"
+
+var _ = reexec.Register(watchdogRole, closeDeadOwnersSession)
+
+// closeDeadOwnersSession closes the ZooKeeper session of the process that started this watchdog. It is the
+// only work left for a watchdog that reaches main.
+func closeDeadOwnersSession() int {
+	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
+	var handle ops.SessionHandle
+	if json.Unmarshal([]byte(watchdog.SessionToClose), &handle) != nil {
+		return 1
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), max(handle.Timeout, time.Second))
+	defer cancel()
+	if handle.End(ctx) != nil {
+		return 1 // the session will expire
+	}
+	return 0
+}
+
+// watchdogProcess is this program's handle to a watchdog, or to one slot of a shared watchdog.
+type watchdogProcess struct {
+	pid          int
+	dir          string // its working directory, which jobs inherit
+	link         *watchdog.Link
+	inbox        chan watchdog.Report // closed when the watchdog exits
+	lastErr      error                // the link's read error; valid once inbox is closed
+	idleTimer    *time.Timer          // stops an idle watchdog that has no session
+	isSlot       bool
+	subreaperPID int // PID of the subreaper of the slot's last job
+}
+
+// startWatchdog starts a watchdog with files as its stdout and stderr.
+func startWatchdog(handle string, files [2]*os.File) (*watchdogProcess, error) {
+	cmd, err := reexec.Command(watchdogRole, watchdog.Title(), watchdog.Environment())
+	if err != nil {
+		return nil, err
+	}
+	link, theirs, err := watchdog.NewLink(len(handle))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = syscall.Close(theirs) }() // the watchdog has inherited it
+	g := &watchdogProcess{link: link, dir: workingDir(), inbox: make(chan watchdog.Report, maxPending)}
+	// Send the session handle first, so that the watchdog has it even if this program is killed right after
+	// the fork.
+	if err = link.Send(&watchdog.Request{Kind: watchdog.SetSessionHandle, Ticket: handle}); err == nil {
+		g.pid, err = startChild(func() (int, error) {
+			// A separate process group shields the watchdog from signals to this program's group. It stays in
+			// the same Unix session so that the job can use the terminal.
+			return syscall.ForkExec(cmd.Path, cmd.Args, &syscall.ProcAttr{
+				Env: cmd.Env, Files: []uintptr{uintptr(theirs), files[0].Fd(), files[1].Fd()}, Sys: &syscall.SysProcAttr{Setpgid: true},
+			})
+		})
+	}
+	if err != nil {
+		_ = link.Close()
+		return nil, err
+	}
+	go g.receive() // runs until the watchdog exits or stop is called
+	return g, nil
+}
+
+// addSlot adds a slot to a shared watchdog, which runs jobs only in slots.
+func (g *watchdogProcess) addSlot() (*watchdogProcess, error) {
+	link, theirs, err := watchdog.NewLink(0)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = syscall.Close(theirs) }() // the request has a copy
+	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{theirs}}}); err != nil {
+		_ = link.Close()
+		return nil, err
+	}
+	slot := &watchdogProcess{pid: g.pid, dir: g.dir, link: link, inbox: make(chan watchdog.Report, maxPending), isSlot: true}
+	go slot.receive() // runs until the watchdog exits or stop is called
+	return slot, nil
+}
+
+// closeSlot asks the watchdog to kill the slot's subreaper, and waits for it to exit. If the watchdog was
+// killed, the subreaper dies with it.
+func (g *watchdogProcess) closeSlot() {
+	_ = g.send(watchdog.Request{Kind: watchdog.CloseSlot}) // the watchdog may have exited
+	for alive := true; alive; {
+		_, alive = g.awaitReport()
+	}
+	_ = g.link.Close()
+	awaitDeath(g.subreaperPID)
+}
+
+func workingDir() string {
+	dir, _ := syscall.Getwd() // it may be deleted
+	return dir
+}
+
+func (g *watchdogProcess) receive() {
+	defer close(g.inbox)
+	for {
+		var r watchdog.Report
+		if g.lastErr = g.link.Receive(&r); g.lastErr != nil {
+			return
+		}
+		g.inbox <- r
+	}
+}
+
+func (g *watchdogProcess) send(r watchdog.Request) error {
+	g.wake()
+	return g.link.Send(&r)
+}
+
+// wake resumes the watchdog in case it was suspended, since it could not terminate a job in that state.
+func (g *watchdogProcess) wake() { _ = syscall.Kill(g.pid, syscall.SIGCONT) }
+
+// awaitReport returns the next report, or false if the watchdog has exited.
+func (g *watchdogProcess) awaitReport() (watchdog.Report, bool) {
+	for ticks := time.Tick(slowPoll); ; g.wake() {
+		select {
+		case r, alive := <-g.inbox:
+			return r, alive
+		case <-ticks:
+		}
+	}
+}
+
+func (g *watchdogProcess) reports() <-chan watchdog.Report { return g.inbox }
+
+// missedRequest reports whether the watchdog is known to have exited without reading the last request.
+func (g *watchdogProcess) missedRequest() bool { return errors.Is(g.lastErr, syscall.ECONNRESET) }
+
+// stop kills the watchdog and waits for it. Its children are reparented.
+func (g *watchdogProcess) stop() {
+	if g.isSlot {
+		g.closeSlot()
+		return
+	}
+	_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have exited
+	for {
+		if _, err := syscall.Wait4(g.pid, nil, 0, nil); !errors.Is(err, syscall.EINTR) {
+			break
+		}
+	}
+	forgetChild(g.pid)
+	_ = g.link.Close()
+	for range g.inbox { // until receive has ended
+	}
+}
+
+// canTakeJob reports whether an idle watchdog is alive and has the same working directory as this program.
+func (g *watchdogProcess) canTakeJob() bool { return g.isAlive() && g.dir == workingDir() }
+
+// isAlive reports whether an idle watchdog is still running.
+func (g *watchdogProcess) isAlive() bool {
+	select {
+	case <-g.inbox:
+		return false
+	default:
+		return true
+	}
+}
+
+// stopAll stops watchdogs in parallel.
+func stopAll(watchdogs []*watchdogProcess) {
+	for _, g := range watchdogs {
+		if !g.isSlot {
+			_ = syscall.Kill(g.pid, syscall.SIGKILL)
+		}
+	}
+	for _, g := range watchdogs {
+		g.stop()
+	}
+}

@@ -1,0 +1,265 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// pingEvery is the ping interval that keeps the sessions of a sessionPool alive.
+const pingEvery = sessionTimeout / 4
+
+// sessionPool is a large set of sessions that watch one znode and are otherwise idle.
+type sessionPool struct {
+	servers []string
+	path    string
+	all     []*rawSession
+
+	mu      sync.Mutex
+	changed sync.Cond // broadcast after each received frame or read error
+	events  int
+	replies int
+	err     error // the error of the first reader that failed
+	closed  bool
+
+	stop chan struct{}
+	wg   sync.WaitGroup
+}
+
+func newSessionPool(servers []string, path string) *sessionPool {
+	c := &sessionPool{servers: servers, path: path, stop: make(chan struct{})}
+	c.changed.L = &c.mu
+	c.wg.Go(c.keepAlive) // runs until close
+	return c
+}
+
+// grow opens sessions until there are n, spread over the servers.
+func (c *sessionPool) grow(ctx context.Context, n int) error {
+	const abreast = 16
+	fresh := make([]*rawSession, n-len(c.all))
+	errs := make([]error, abreast)
+	var wg sync.WaitGroup
+	for w := range abreast {
+		wg.Go(func() {
+			for i := w; i < len(fresh) && errs[w] == nil; i += abreast {
+				fresh[i] = &rawSession{addr: c.servers[i%len(c.servers)]}
+				errs[w] = fresh[i].connect(ctx)
+			}
+		})
+	}
+	wg.Wait()
+	if err := firstError(errs); err != nil {
+		return err
+	}
+	for _, r := range fresh {
+		if err := r.nc.SetDeadline(time.Time{}); err != nil {
+			return err
+		}
+		c.wg.Go(func() { c.listen(r) }) // exits when the connection is closed
+	}
+	c.mu.Lock()
+	c.all = append(c.all, fresh...)
+	c.mu.Unlock()
+	return nil
+}
+
+// listen counts the frames that a session receives.
+func (c *sessionPool) listen(r *rawSession) {
+	var frame []byte
+	for {
+		var err error
+		frame, err = wire.ReadFrame(r.nc, wire.DefaultMaxFrame, frame)
+		var h wire.ReplyHeader
+		d := wire.NewDecoder(frame)
+		if err == nil {
+			h.Decode(&d)
+		}
+		c.mu.Lock()
+		switch {
+		case err != nil:
+			if c.err == nil && !c.closed {
+				c.err = err
+			}
+		case h.Xid == wire.XidNotification:
+			c.events++
+		case h.Xid != wire.XidPing:
+			c.replies++
+		}
+		c.changed.Broadcast()
+		c.mu.Unlock()
+		if err != nil {
+			return
+		}
+	}
+}
+
+// arm sets a data watch and a child watch from every session.
+func (c *sessionPool) arm(ctx context.Context) error {
+	c.mu.Lock()
+	want := c.replies + 2*len(c.all)
+	c.mu.Unlock()
+	for _, r := range c.all {
+		if err := r.send(wire.OpGetData, &wire.PathWatchRequest{Path: c.path, Watch: true}); err != nil {
+			return err
+		}
+		if err := r.send(wire.OpGetChildren2, &wire.PathWatchRequest{Path: c.path, Watch: true}); err != nil {
+			return err
+		}
+	}
+	return c.waitUntil(ctx, func() bool { return c.replies >= want })
+}
+
+// expectedEvents returns the total event count that is reached once every watch has fired.
+func (c *sessionPool) expectedEvents() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.events + 2*len(c.all)
+}
+
+// wait waits for a number of events.
+func (c *sessionPool) wait(ctx context.Context, events int) error {
+	return c.waitUntil(ctx, func() bool { return c.events >= events })
+}
+
+// waitUntil waits until done returns true. It calls done with c.mu held.
+func (c *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
+	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
+	defer cancel()
+	stop := context.AfterFunc(ctx, c.changed.Broadcast)
+	defer stop()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for !done() {
+		if c.err != nil {
+			return fmt.Errorf("watching session: %w", c.err)
+		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("%d events and %d replies came: %w", c.events, c.replies, context.Cause(ctx))
+		}
+		c.changed.Wait()
+	}
+	return nil
+}
+
+// keepAlive sends pings on all sessions until c.stop is closed.
+func (c *sessionPool) keepAlive() {
+	t := time.NewTicker(pingEvery)
+	defer t.Stop()
+	for {
+		select {
+		case <-c.stop:
+			return
+		case <-t.C:
+		}
+		c.mu.Lock()
+		all := c.all
+		c.mu.Unlock()
+		for _, r := range all {
+			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // listen reports a broken connection
+		}
+	}
+}
+
+// close closes all connections and waits for their reader goroutines.
+func (c *sessionPool) close() {
+	c.mu.Lock()
+	c.closed = true
+	c.mu.Unlock()
+	close(c.stop)
+	for _, r := range c.all {
+		r.hangUp()
+	}
+	c.wg.Wait()
+}
+
+// send writes one request; the session's reader gets the reply.
+func (r *rawSession) send(op wire.Op, body wire.Record) error {
+	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.nc.NextXid(op), Op: op}, body))
+	return err
+}
+
+// loader populates a tree quickly by pipelining multi requests.
+type loader struct {
+	rawSession
+
+	made map[string]int // the number of znodes, by subtree
+	dirs int
+}
+
+// A loader sends perRequest creates in each multi, and keeps up to loaderInFlight multis in flight.
+const (
+	perRequest     = 200
+	loaderInFlight = 8
+)
+
+// fill creates znodes below a path until there are count, with width znodes per parent, or under one parent if
+// width is 0.
+func (l *loader) fill(ctx context.Context, below string, count, width int) error {
+	if l.made == nil {
+		l.made = make(map[string]int)
+	}
+	value := bytes.Repeat([]byte("v"), valueSize)
+	var ops []wire.MultiOp
+	waiting := 0
+	add := func(path string) error {
+		ops = append(ops, wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: value, ACL: wire.WorldACL()}})
+		if len(ops) < perRequest {
+			return nil
+		}
+		return l.submit(ctx, &ops, &waiting, loaderInFlight-1)
+	}
+	for ; l.made[below] < count; l.made[below]++ {
+		path := fmt.Sprintf("%s/%07d", below, l.made[below])
+		if width > 0 {
+			if l.made[below]%width == 0 {
+				l.dirs++
+				if err := add(fmt.Sprintf("%s/%05d", below, l.dirs)); err != nil {
+					return err
+				}
+				l.made[below]++
+			}
+			path = fmt.Sprintf("%s/%05d/%07d", below, l.dirs, l.made[below])
+		}
+		if err := add(path); err != nil {
+			return err
+		}
+	}
+	return l.submit(ctx, &ops, &waiting, 0)
+}
+
+// submit sends ops as one multi, then reads replies until *waiting <= most.
+func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, most int) error {
+	if err := l.nc.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
+		return err
+	}
+	if len(*ops) > 0 {
+		if err := l.send(wire.OpMulti, &wire.MultiRequest{Ops: *ops}); err != nil {
+			return err
+		}
+		*ops = (*ops)[:0]
+		*waiting++
+	}
+	for ; *waiting > most; *waiting-- {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		frame, err := wire.ReadFrame(io.Reader(l.nc), wire.DefaultMaxFrame, nil)
+		if err != nil {
+			return err
+		}
+		var h wire.ReplyHeader
+		var res wire.MultiResponse
+		d := wire.NewDecoder(frame)
+		h.Decode(&d)
+		res.Decode(&d)
+		if d.Err() != nil || h.Err != wire.CodeOK || len(res.Results) == 0 || res.Results[0].Op == wire.OpError {
+			return fmt.Errorf("a multi of creations: %w, %w", d.Err(), h.Err)
+		}
+	}
+	return nil
+}
