@@ -10,17 +10,17 @@ case ${1:-}/${2:-slow} in
 esac
 export ZOOCTL_TEST_ENGINE=apache ZOOCTL_TEST_APACHE=required ZOOCTL_TEST_VIA=cli
 export DIFFER_SEQUENCES=${DIFFER_SEQUENCES:-200}
-# Servers of tests live for seconds: they need less processor time when Java optimizes less.
+# Test servers run for only seconds, so less JIT optimization saves CPU time.
 export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UseSerialGC -Xmn16m -XX:-UsePerfData'
 
-# They start in half the time from an archive of the classes that one of them has loaded. It writes that when it is
-# stopped, and the others are killed. A JVM with other jars does without the archive, and must not say so.
+# A class data sharing archive halves the startup time of a server. The leader below writes the archive when it stops;
+# the other servers are killed. A JVM with different jars ignores the archive, and -Xlog suppresses its warning.
 archive=$PWD/.cache/classes-$1.jsa
 mkdir -p .cache
 rm -f "$archive"
 JAVA_TOOL_OPTIONS+=" -XX:ArchiveClassesAtExit='$archive'" go run ./cmd/zooctl cluster run --engine apache -n 3 -- \
   sh -ec 'zooctl create /a; zooctl lock run /a -- true; zooctl cluster stop leader; zooctl cluster kill all' >/dev/null ||
-  rm -f "$archive" # the tests say better what is wrong
+  rm -f "$archive" # the tests will report the cause more clearly
 JAVA_TOOL_OPTIONS+=" -XX:SharedArchiveFile='$archive' -Xlog:cds+dynamic=off"
 status=0
 

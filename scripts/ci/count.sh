@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Counts the tests in all records of scripts/ci/gotest. It names those that every part has skipped,
-# and those that failed or never ended, with their last lines: a long log is read from its end.
+# Counts the tests in the JSON records that scripts/ci/gotest wrote. It lists the tests that every CI step skipped.
+# It also repeats the last output of failed and unfinished tests, so that the end of a long log shows the failures.
 set -euo pipefail
 cd "$ZOOCTL_TEST_RECORDS"
 awk '

@@ -1,25 +1,26 @@
 #!/usr/bin/env bash
-# Installs what .ci/run needs besides Go: Apache ZooKeeper 3.8 and MIT Kerberos from the
-# distribution's packages, 3.9 and parts of others from Maven, a Python environment with kazoo, Wine, and Go's
-# tools. Safe to run twice: what is there is left alone. 'install.sh NAME' installs
-# one part alone: wine, fixture-jars, one of Go's tools, or with 'packages' what checks a release.
+# Installs the tools that .ci/run needs besides Go: several versions of Apache ZooKeeper, other ZooKeeper clients,
+# MIT Kerberos, Wine and the linters. The script is idempotent.
 #
-# All clones share what is not the distribution's, as they share Go's build cache: .cache has links to it.
+# Usage: install.sh [PART…], where PART is wine, fixture-jars, packages (the tools that check a release),
+# or the name of a Go tool. The default is everything.
+#
+# Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 cache=$PWD/.cache
 store=${XDG_CACHE_HOME:-$HOME/.cache}/zooctl-tools
 mkdir -p "$cache/bin" "$store"
 
-# link TARGET NAME leaves a link alone that is right: another part of CI may be using it.
+# link TARGET NAME creates a symbolic link. A correct link is not replaced, because another CI step may be using it.
 link() (
   exec 8>"$cache/links.lock"
   flock 8
   [ "$(readlink "$2")" = "$1" ] || { rm -rf "$2" && ln -s "$1" "$2"; }
 )
 
-# provide NAME COMMAND ARG… makes .cache/NAME a folder that 'COMMAND FOLDER ARG…' has filled. Other arguments,
-# other contents of the files among them, or another COMMAND give another folder.
+# provide NAME COMMAND ARG… runs 'COMMAND DIR ARG…' to fill a directory, and links .cache/NAME to it. The result is
+# cached. The cache key covers the definition of COMMAND, the arguments, and the contents of file arguments.
 provide() {
   local name=$1 command=$2 arg sum folder
   shift 2
@@ -35,7 +36,7 @@ provide() {
   link "$folder" "$cache/$name"
 }
 
-# Go's tools: the package and version of each.
+# The package and version of each Go tool.
 declare -A tools=(
   [actionlint]=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
@@ -61,7 +62,7 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
 
-# The distribution's packages that are missing.
+# Debian packages that still have to be installed.
 need=()
 install_needed() {
   [ ${#need[@]} -gt 0 ] || return 0
@@ -88,7 +89,7 @@ need_for_packages() {
   python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
 }
 
-# An environment of Python works only with the version that has made it.
+# A virtual environment works only with the Python version that created it, so that version is in the cache key.
 python_packages() {
   python3 -m venv "$1"
   "$1/bin/python" -m pip install --quiet --disable-pip-version-check "${@:3}"
@@ -100,7 +101,7 @@ fixture_python() { python_with fixtures "$kazoo" pytest==9.2.0 pytest-xdist==3.9
 jars() { mvn -q -B -f "$2" dependency:copy-dependencies -DoutputDirectory="$1"; }
 fixture_jars() { provide fixture-jars jars scripts/ci/fixture-jars.xml; }
 
-# other_versions FOLDER POM LIBRARIES: they run with the libraries of 3.9.
+# other_versions DIR POM LIBRARIES downloads older ZooKeeper versions, which use the libraries of 3.9.
 other_versions() {
   local version jar
   mvn -q -B -f "$2" dependency:copy -Dto="$1"
@@ -151,7 +152,7 @@ command -v gcc >/dev/null || need+=(gcc libc6-dev)
 /usr/bin/python3 -c 'import yaml' 2>/dev/null || need+=(python3-yaml)
 install_needed
 
-# Go's tools are built while the rest is fetched.
+# Build the Go tools during the downloads.
 (for name in "${!tools[@]}"; do tool "$name"; done) & building=$!
 trap 'kill "$building" 2>/dev/null || true' EXIT
 

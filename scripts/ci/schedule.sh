@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Runs the targets of the Makefile that a change must pass, or with the argument 'nightly' those of
-# 'make nightly'. A part that fails does not stop the others. The summary has the number of tests, and
-# the result and duration of each part.
+# Runs the Makefile targets that every change must pass. With the argument 'nightly', it runs the nightly targets.
+# A failed target does not stop the others. The summary shows the test count and each target's result and duration.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit
 export ZOOCTL_TEST_RECORDS=$PWD/.cache/tests
@@ -9,7 +8,7 @@ rm -rf "$ZOOCTL_TEST_RECORDS"
 mkdir -p "$ZOOCTL_TEST_RECORDS"
 summary=$ZOOCTL_TEST_RECORDS/summary
 
-# part runs a target. It prints the output at the end, so that parallel parts do not mix theirs.
+# part runs a target. The output is buffered, so that parallel targets do not interleave.
 part() {
   local log=$ZOOCTL_TEST_RECORDS/$1.log result=passed took
   local TIMEFORMAT='%0R s, processor time %0U + %0S s'
@@ -23,13 +22,13 @@ part() {
 each_change() {
   part test
 
-  # The checks of the source use the processor time that the next tests leave idle.
+  # Static checks run at low priority, on the CPU time that the following tests leave unused.
   (
     niceness=19
     part lint
     part cross
   ) &
-  # These mostly wait.
+  # These targets need little CPU time.
   (
     niceness=10 part packages &
     part everyday &
@@ -37,7 +36,7 @@ each_change() {
     part wrappers
     wait
   )
-  # Beside no other test: the recorded cluster has fixed ports, which another part's cluster could take.
+  # This runs alone, because the recorded cluster has fixed ports that another test could take.
   part compat
   (
     part race &
@@ -50,10 +49,10 @@ each_change() {
   wait
 }
 
-# The same tests again: with longer sweeps, through the shell, on a second version of Apache ZooKeeper, and all of
-# them with the race detector and for the other systems. And the release is built twice.
+# nightly repeats the tests with more samples, through the shell, on a second Apache ZooKeeper version, with the race
+# detector and for the other operating systems. It also checks that the release build is reproducible.
 nightly() {
-  # Its inputs have networks of their own, and use the processor time that the other parts leave idle.
+  # compat-all uses private network namespaces, so it can run in the background at low priority.
   niceness=12 part compat-all &
   part test
   part test-shell
