@@ -59,11 +59,14 @@ homebrew_casks:
     description: &summary Locks, elections, queues and local ensembles for Apache ZooKeeper
     manpages: [man/zooctl.1]
     completions: {bash: completions/zooctl.bash, zsh: completions/_zooctl, fish: completions/zooctl.fish}
-    hooks:
-      post:
-        # Apple has not notarized the program, so macOS would refuse to start it.
-        install: |
-          system_command "/usr/bin/xattr", args: ["-dr", "com.apple.quarantine", staged_path.to_s] if OS.mac?
+    # The binary is not notarized, so macOS would refuse to start it with the quarantine attribute.
+    # GoReleaser's hooks generate a postflight block, which Homebrew has deprecated.
+    custom_block: |
+      postflight_steps do
+        on_macos do
+          run "/usr/bin/xattr", args: ["-dr", "com.apple.quarantine", "{{ "{{staged_path}}" }}"]
+        end
+      end
 scoops:
   - repository: *tap
     homepage: *homepage

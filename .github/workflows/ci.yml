@@ -14,7 +14,7 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180 # for the night
+    timeout-minutes: 300 # for 'make nightly'
     container:
       # The tag names no patch, so it is the newest one of Go 1.26. Debian 12 packages Apache ZooKeeper 3.8.
       image: golang:1.26-bookworm
@@ -43,7 +43,6 @@ jobs:
       run:
         shell: bash
     steps:
-      - run: git config --global core.autocrlf false # tests compare files byte by byte
       - uses: actions/checkout@v5
         with:
           persist-credentials: false

@@ -149,6 +149,8 @@ command -v sudo >/dev/null || need+=(sudo)
 [ -x /usr/sbin/cron ] || need+=(cron)
 command -v pkill >/dev/null || need+=(procps)
 command -v gcc >/dev/null || need+=(gcc libc6-dev)
+# kazoo's test suite depends on twofish, which pip compiles from source.
+python3 -c 'import os, sysconfig; os.stat(sysconfig.get_path("include") + "/Python.h")' 2>/dev/null || need+=(python3-dev)
 /usr/bin/python3 -c 'import yaml' 2>/dev/null || need+=(python3-yaml)
 install_needed
 

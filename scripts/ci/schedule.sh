@@ -58,6 +58,7 @@ nightly() {
   part test-shell
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8
+  part apache-slow
   part race
   part macos
   part windows
