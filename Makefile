@@ -1,15 +1,17 @@
-# Go is all that 'build' and 'test' need. The other targets say what they need.
-# A test declares itself that it is slow or needs an engine: see internal/testutil/testkind.
-# .ci/run runs the targets that a change must pass, and 'make nightly' repeats tests in more ways.
+# 'build', 'test' and 'test-all' need only Go. The help of the other targets lists their requirements.
+# Each test declares its own tier and requirements: see internal/testutil/testkind.
+# .ci/run runs the targets that a change must pass, and 'make nightly' repeats tests in more configurations.
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z][a-z0-9.-]*\):.*/\1/p' Makefile)
 export CGO_ENABLED ?= 0
 # Tests, vet and releases compile with the same flags, so they share the build cache. 'lint' runs vet.
 export GOFLAGS ?= -trimpath -vet=off
+# Every target except 'test' and 'test-slow' runs both tiers.
+export ZOOCTL_TEST_TIER := all
 cache := $(CURDIR)/.cache
 # 'go test' with all cores busy.
 gotest := scripts/ci/gotest
-# The packages that have scripts of commands.
+# The packages that have command scripts.
 scripted := $(patsubst %/testdata/script,./%,$(wildcard cmd/testdata/script cmd/*/testdata/script))
 # The packages in which most goroutines share memory.
 concurrent := ./localcluster/server ./localcluster/server/consensus ./internal/proxy ./ops ./ops/watch ./ops/wire/relay \
@@ -33,18 +35,24 @@ tools: ## install what CI needs: Apache ZooKeeper, other clients, linters
 
 # Tests on the embedded servers
 
-test: ## run the tests; needs Go alone, takes five to seven minutes on two cores
-	ZOOCTL_TEST_VIA=cli $(gotest) ./...
+test: ## run the fast tests; needs only Go
+	ZOOCTL_TEST_TIER=fast $(gotest) $(flags) ./...
+
+test-slow: ## run the slow and exhaustive tests, which 'test' skips
+	scripts/ci/slow-tier.sh $(flags)
+
+test-all: ## run the fast and the slow tests
+	$(gotest) $(flags) ./...
 
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
-# More rounds of previews would outlast the time limit.
-race: ## repeat the tests of the concurrent packages with the race detector, in 'nightly' all; needs a C compiler
-	ZOOCTL_TEST_VIA=cli PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
+# More rounds of the dry-run property test would exceed the timeout.
+race: ## test the concurrent packages with the race detector ('nightly' tests all); needs a C compiler
+	PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
-compat: ## check that what worked with the releases works: programs, scripts, stored data, mixed fleets
+compat: ## check backward compatibility: Go API, scripts, stored data and mixed versions
 	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
 	scripts/ci/install.sh apidiff
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
@@ -55,7 +63,7 @@ compat-all: ## compare all inputs and all their variants with the last release; 
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday
 
-wrappers: ## run jobs among su, sudo, timeout, cron and the like, and end them in every way; needs 'make tools' and root
+wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and stop them in every way; needs 'make tools' and root
 	ZOOCTL_TEST_WRAPPERS=required $(gotest) -count=1 -parallel 24 ./scripts/wrappers
 
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
@@ -64,13 +72,13 @@ suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'm
 fixtures: ## build the plugins for pytest and JUnit, and use them and docs/testing.md outside the clone; needs 'make tools'
 	ZOOCTL_TEST_FIXTURES=required $(gotest) -count=1 ./scripts/fixtures
 
-histories: ## record what clients see under faults, and check it, for a minute
+histories: ## check linearizability under faults for a minute
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-60} HISTORY_KILLS=$${HISTORY_KILLS:-30} $(gotest) -count=1 -v ./scripts/histories
 
 soak-recipes: ## run the recipes in the simulator: SIM_SEEDS (5000) of each scenario, beginning with SIM_SEED
 	SIM_SEEDS=$${SIM_SEEDS:-5000} SIM_SEED=$${SIM_SEED:-$$(date +%s)} go test -count=1 -timeout 0 -v ./recipes/internal/simtest
 
-soak: soak-recipes ## both for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
+soak: soak-recipes ## run 'soak-recipes' and 'histories' for hours: SIM_SEEDS, HISTORY_SECONDS, HISTORY_SEED, HISTORY_KILLS, WATCH_CHANGES, SOAK (repetitions)
 	HISTORY_SECONDS=$${HISTORY_SECONDS:-14400} HISTORY_SEED=$${HISTORY_SEED:-$$(date +%s)} HISTORY_KILLS=$${HISTORY_KILLS:-500} \
 		go test -count=1 -timeout 0 -v ./scripts/histories
 	WATCH_CHANGES=$${WATCH_CHANGES:-50000} go test -count=1 -timeout 0 -run TestTailUnderChaos ./ops/watch
@@ -86,17 +94,17 @@ apache: ## run the tests on Apache ZooKeeper 3.8 and 3.9; needs 'make tools'
 	ZOOCTL_TEST_REPEATED=skip $(MAKE) apache-3.8
 	$(MAKE) apache-3.9
 
-apache-3.8: ## the same on 3.8 only
+apache-3.8: ## run the tests on 3.8 only
 	scripts/ci/apache.sh 3.8
 
-apache-3.9: ## the same on 3.9, and some scripts on 3.4
+apache-3.9: ## run the tests on 3.9, and some scripts on 3.4
 	scripts/ci/apache.sh 3.9
 
 apache-slow: ## run the tests that 'apache' leaves out: they restart JVMs again and again
 	scripts/ci/apache.sh 3.8 slow
 	scripts/ci/apache.sh 3.9 slow
 
-apache-all: apache apache-slow ## both; run it before a release
+apache-all: apache apache-slow ## run 'apache' and 'apache-slow'; use it before a release
 
 differ: ## compare the embedded servers with Apache ZooKeeper at random: DIFFER_SEQUENCES, DIFFER_SEED
 	ZOOCTL_TEST_APACHE=required go test -count=1 -timeout 0 -v -run TestApache ./scripts/differ
@@ -104,15 +112,15 @@ differ: ## compare the embedded servers with Apache ZooKeeper at random: DIFFER_
 
 # Tests of the other systems, on Linux or on that system
 
-macos: ## run the tests in which the system matters with the files of a Mac; in 'nightly' all tests
+macos: ## run the platform-specific tests with the macOS code, emulated on Linux ('nightly' runs all)
 	scripts/platforms/test.sh macos
 
-windows: ## the same with the Windows build, under Wine; needs 'make tools'
+windows: ## run the platform-specific tests with the Windows build, under Wine; needs 'make tools'
 	scripts/platforms/test.sh windows
 
 # Checks of the source and the release
 
-lint: ## check form and style, and the GitHub workflow; needs 'make tools'
+lint: ## check formatting, and lint the Go code and the GitHub workflows; needs 'make tools'
 	! gofmt -l . | grep .
 	$(cache)/bin/actionlint .github/workflows/*.yml
 	scripts/ci/lint.sh
@@ -125,7 +133,7 @@ dist: ## build all files of a release in dist, from a tag in a scratch clone; ne
 	scripts/ci/install.sh goreleaser fixture-jars
 	scripts/release/build.sh dist
 
-packages: dist ## the same, and check their licences, install them and run them; needs root
+packages: dist ## run 'dist', then check, install and run the packages; needs root
 	scripts/ci/install.sh packages
 	scripts/release/inspect.sh dist
 	scripts/release/check.sh dist
@@ -134,10 +142,10 @@ reproduce: ## build a release twice, and compare the checksums; needs Debian
 	scripts/ci/install.sh goreleaser fixture-jars
 	scripts/release/reproduce.sh
 
-ci: ## run all that a change must pass
+ci: ## run every check that a change must pass
 	.ci/run
 
-nightly: ## repeat the tests with longer sweeps, through the shell and on Apache ZooKeeper 3.8, and run 'compat-all' and 'reproduce'
+nightly: ## repeat the tests with more samples, through the shell and on Apache ZooKeeper 3.8; run 'apache-slow', 'compat-all' and 'reproduce'
 	ZOOCTL_TEST_NIGHTLY=1 scripts/ci/schedule.sh nightly
 
 # Generated files
@@ -153,7 +161,7 @@ update: ## rewrite the expected output of the scripts and transcripts; look at w
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
 	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run 'TestAPI/new_names' -rewrite
 
-bench: ## measure beside Apache ZooKeeper and rewrite docs/benchmarks.md, or only=clients of it; needs 'make tools'
+bench: ## run the benchmarks and rewrite docs/benchmarks.md; only=NAME selects sections; needs 'make tools'
 	go run ./scripts/bench -readme docs/benchmarks.md -only "$(only)" $(flags)
 
 frames: ## record frames of other clients and a real server; needs 'make tools'

@@ -61,7 +61,7 @@ func mustCreate(t *testing.T, conn *ops.Conn, path string, o ops.CreateOptions) 
 }
 
 func TestAdviceNamesTheClientThatCreatesItsZnodeAgain(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	owner := clustertest.Dial(t, servers)
@@ -77,7 +77,7 @@ func TestAdviceNamesTheClientThatCreatesItsZnodeAgain(t *testing.T) {
 }
 
 func TestAdviceShowsTheMembersAfterAChangeOfUnknownOutcome(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	proxy := wiretest.NewProxy(t, clustertest.First(clustertest.Start(t, 3)))
 	proxy.CutReply(wire.OpReconfig)
@@ -94,7 +94,7 @@ func TestAdviceShowsTheMembersAfterAChangeOfUnknownOutcome(t *testing.T) {
 }
 
 func TestAdviceClosesAZnodeThatWasCreatedWhileTheACLChanged(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	admin, proxy := clustertest.Dial(t, servers), wiretest.NewProxy(t, servers)
@@ -126,7 +126,7 @@ func TestAdviceClosesAZnodeThatWasCreatedWhileTheACLChanged(t *testing.T) {
 }
 
 func TestAdviceOfDoctorOnOldZnodes(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

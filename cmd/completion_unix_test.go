@@ -102,7 +102,7 @@ var openings = map[string]map[string]string{
 // TestCompletionKeepsNamesAsText completes random names of znodes in each quote of each shell:
 // the line then stands for the name, and nothing in it was run.
 func TestCompletionKeepsNamesAsText(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
 	count := clustertest.EnvInt(t, "COMPLETION_NAMES", 10)
@@ -147,7 +147,7 @@ func TestCompletionKeepsNamesAsText(t *testing.T) {
 }
 
 func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.First(clustertest.Start(t, 1))
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/chroot/inner")
@@ -164,7 +164,7 @@ func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
 }
 
 func TestTabGoesOnBelowAParentInEachShell(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	cmdtest.Create(t, clustertest.Dial(t, servers), "/shop/my app/key")

@@ -94,7 +94,7 @@ func productImports(t *testing.T) map[string][]string {
 }
 
 func TestLayers(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	importer := map[string]string{}
 	for pkg, imports := range productImports(t) {

@@ -19,7 +19,7 @@ import (
 )
 
 func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	const window, most = 5 * time.Second, 20
 	services := []string{"watch -r /t", "group join /g", "queue work /q -- true", "elect run /e --rejoin -- true", "semaphore run /s --permits 1 -- true"}
@@ -69,7 +69,7 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 
 // This Keeper has no /keeper/api_version, so each unknown operation costs a session.
 func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newFaultLab(t)
 	rules := faultproxy.Keeper(false)
@@ -81,7 +81,7 @@ func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
 }
 
 func TestServerCommandsOnKeeper(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newFaultLab(t)
 	for _, k := range []struct {

@@ -271,7 +271,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 }
 
 func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	newAuthority(t, dir+"/ca.pem").issue(t, dir+"/server.pem", time.Hour)
@@ -293,7 +293,7 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 
 // A worker that is told to end during an outage has finished its task all the same.
 func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()
 	proxy := wiretest.NewProxy(t, server)

@@ -328,7 +328,7 @@ func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
 }
 
 func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	res := lab.start(t, "get /countre", noLoss)()
@@ -342,7 +342,7 @@ func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
 
 // With one claim for each round trip, more slots would not make a distant worker faster.
 func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	const slots = 8
@@ -361,7 +361,7 @@ func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
 
 // The watch that comes with the claim says that the entry is still the same one.
 func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	const items = 8
@@ -380,7 +380,7 @@ func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
 
 // A server builds each reply in its heap, and a claim reads a value of unknown size.
 func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for flags, want := range map[string]int{"": 16, "--maxbuffer 4194304": 4} {

@@ -104,7 +104,7 @@ func (m *mover) check(when string) {
 }
 
 func TestAMoveCanBeFinishedFromEachRequest(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for name, to := range map[string]string{"znodes": "/newN", "ensemble": "two:/newN", "folder": "@~/newN/", "file": "@~/newN.yaml"} {

@@ -158,7 +158,7 @@ for document in yaml.safe_load_all(sys.stdin.buffer):
 `
 
 func TestPyYAMLReadsAnExportUnchanged(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	python := testkind.PythonWithYAML(t)
 	o := newOperator(t, clustertest.Start(t, 1))

@@ -116,7 +116,7 @@ func TestKillAllUnderWrites(t *testing.T) {
 
 func killAllUnderWrites(t *testing.T, engine string, writes int, padding string) {
 	if padding != "" {
-		testkind.Slow(t)
+		testkind.SkipIfShort(t)
 	}
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})

@@ -23,7 +23,7 @@ import (
 
 // TestWhatIfHoldsWhenTheServerIsKilled asks --whatif in several ways, kills the server, and writes.
 func TestWhatIfHoldsWhenTheServerIsKilled(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -131,7 +131,7 @@ func writes(t *testing.T, e *processes, expected bool) bool {
 
 // TestEveryFormatSaysWhatWasNotAsked: one server's address, and the stock whitelist.
 func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the formats are the same for all servers")
 	t.Parallel()
 	one := startProcesses(t, layout{listed: true}).clients[0]
@@ -164,7 +164,7 @@ func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
 }
 
 func TestVerdictComesFirstOnATerminal(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words, c.PeerTick = []string{"srvr"}, time.Second/5 })
 	for line, want := range map[string]string{

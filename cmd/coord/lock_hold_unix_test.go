@@ -67,7 +67,7 @@ func TestHolderClosesHighDescriptors(t *testing.T) {
 
 func TestHoldIsAsGoodAsFlock(t *testing.T) {
 	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -95,7 +95,7 @@ func TestHoldIsAsGoodAsFlock(t *testing.T) {
 
 // No command releases what these hold.
 func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	for _, name := range []string{"create", "group join"} {
@@ -115,7 +115,7 @@ func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
 // Earlier versions of 'lock release' send SIGTERM, and then wait for the lock on the file.
 func TestHoldIsReleasedAfterAStraySignal(t *testing.T) {
 	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -139,7 +139,7 @@ func TestHoldIsReleasedAfterAStraySignal(t *testing.T) {
 }
 
 func TestMemberOfAScriptRejoinsWithRelativeFiles(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	got := runHoldScript(t, clustertest.Start(t, 3), `
 		echo me:mine >secret; touch healthy

@@ -129,7 +129,7 @@ func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 
 // TestShellTakesAMegabyte pastes a value that is as long as a server takes, in one line.
 func TestShellTakesAMegabyte(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

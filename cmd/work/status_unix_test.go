@@ -28,7 +28,7 @@ func statusCommand(t *testing.T, servers string, args ...string) *exec.Cmd {
 }
 
 func TestStatusFollowsWithinTheWindow(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	conn := clustertest.Dial(t, clustertest.Embedded(t, 1, func(*server.Config) {}))
 	hold := func(path, who string) {
@@ -59,7 +59,7 @@ func TestStatusFollowsWithinTheWindow(t *testing.T) {
 }
 
 func TestStatusFollowsThroughAnOutage(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "it restarts its server")
 	t.Parallel()
 	ensemble := clustertest.New(t, clustertest.Size(1))

@@ -84,7 +84,7 @@ func (w twins) compare(t *testing.T, words []string, normalize func(line string)
 }
 
 func TestGrepAnswersAsGNUGrep(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newTwins(t, "grep")
 	withoutFolders := func(line string) string { // a znode with children has a count, too
@@ -136,7 +136,7 @@ func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
 }
 
 func TestFindAnswersAsGNUFind(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newTwins(t, "find")
 	unsupported := []string{"-regex", "-o", "(", "-newer", "-prune"}

@@ -23,7 +23,7 @@ import (
 // TestCommandSeesTheFinalStateThroughKills changes znodes while watch and mirror are killed and started at random.
 // Only a run that gets to its end records what it has seen.
 func TestCommandSeesTheFinalStateThroughKills(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	const fromStdin = `cd "$0"; cat > in.$$; sleep 0.03; cat in.$$ >> seen`
 	const fromFiles = `cd "$0"; for f in copy/*; do test -f $f && printf '{"path":"/k/%s","data":"%s"}\n' ${f##*/} $(cat $f); done > in.$$; sleep 0.03; mv in.$$ seen`

@@ -37,7 +37,7 @@ func liveBytes() int64 {
 // An event takes 272 bytes, and a znode of the mirror about 220.
 func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
 	testkind.Embedded(t, "it measures the client")
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	const znodes, least, most = 10_000, 100, 400
 	servers := clustertest.Start(t, 1)
 	createMany(t, dial(t, servers), znodes)

@@ -8,7 +8,7 @@ case ${1:-}/${2:-slow} in
   3.9/slow) export ZOOKEEPER_HOME=$PWD/.cache/zookeeper-3.9 ZOOCTL_TEST_DIST=$PWD/.cache/zookeeper-3.9 ;;
   *) echo "usage: $0 3.8|3.9 [slow [FOLDER…]]" >&2; exit 64 ;;
 esac
-export ZOOCTL_TEST_ENGINE=apache ZOOCTL_TEST_APACHE=required ZOOCTL_TEST_VIA=cli
+export ZOOCTL_TEST_ENGINE=apache ZOOCTL_TEST_APACHE=required
 export DIFFER_SEQUENCES=${DIFFER_SEQUENCES:-200}
 # Test servers run for only seconds, so less JIT optimization saves CPU time.
 export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UseSerialGC -Xmn16m -XX:-UsePerfData'

@@ -42,7 +42,6 @@ declare -A tools=(
   [apidiff]=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
   [golangci-lint]=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
   [goreleaser]=github.com/goreleaser/goreleaser/v2@v2.11.2
-  [gotestsum]=gotest.tools/gotestsum@v1.13.0
 )
 # Three tools take minutes to compile. Where micromamba is installed, conda-forge's builds are used.
 go_program() {

@@ -21,6 +21,7 @@ part() {
 
 each_change() {
   part test
+  part test-slow
 
   # Static checks run at low priority, on the CPU time that the following tests leave unused.
   (
@@ -54,7 +55,7 @@ each_change() {
 nightly() {
   # compat-all uses private network namespaces, so it can run in the background at low priority.
   niceness=12 part compat-all &
-  part test
+  part test-all
   part test-shell
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8

@@ -10,7 +10,7 @@ import (
 )
 
 func TestZooKeeperRestartsWithTheLeaderLastAndStopsAtAFailure(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	p := newPlace(t)
 	p.env = append(p.env, "XDG_STATE_HOME="+t.TempDir())
 	p.script("kill-server", `zooctl cluster status | awk -v s="$server" 'index($0, s) { print $1 }' > id

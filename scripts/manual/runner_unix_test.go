@@ -13,7 +13,7 @@ import (
 func console(lines ...string) string { return "```console\n" + strings.Join(lines, "\n") + "\n```\n" }
 
 func TestWrongOutputIsFoundAndCorrected(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	page := func(value string) string {
 		return console("$ zooctl create /color blue", "/color", "$ zooctl get /color", value)
@@ -28,7 +28,7 @@ func TestWrongOutputIsFoundAndCorrected(t *testing.T) {
 }
 
 func TestWhatMakesATranscriptUntrue(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	sandbox := transcript.NewSandbox(t)
 	for _, c := range []struct {

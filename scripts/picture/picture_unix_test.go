@@ -39,7 +39,7 @@ func content(svg []byte) string {
 }
 
 func TestPictureShowsWhatTheDemoDoes(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	stored, err := os.ReadFile("../../testdata/demo.svg")
 	if err != nil {
 		t.Fatal(err)

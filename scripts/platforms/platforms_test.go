@@ -84,7 +84,7 @@ type user struct {
 }
 
 func newUser(t *testing.T, servers int) user {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	t.Parallel()
 	u := user{T: t, home: t.TempDir()}
 	if servers > 0 {

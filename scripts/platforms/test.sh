@@ -24,7 +24,7 @@ fi
 lines | sed -n 's/^without[-a-z]* */left out: /p'
 
 unset ZOOCTL_TEST_PROGRAMS ZOOCTL_TEST_NIGHTLY # Linux-only programs are missing, and the nightly sweeps run on Linux
-export ZOOCTL_TEST_VIA=cli
+export ZOOCTL_TEST_TIER=all
 # shellcheck disable=SC2086 # the names of packages have no blanks
 case $(uname)/$system in
 Linux/macos) scripts/platforms/macos.sh test "${arguments[@]}" $packages ;;

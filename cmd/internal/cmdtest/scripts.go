@@ -1,35 +1,51 @@
 package cmdtest
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/scripts/scripttest"
 )
 
 var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
 
-// Scripts runs every script in the package's testdata/script twice: once invoking zooctl directly, and once
-// sending each zooctl command through its shell. Both modes must behave the same. ZOOCTL_TEST_VIA=cli or
-// shell selects one mode.
+// slowMarker is the comment line that puts a script in the slow test tier.
+var slowMarker = regexp.MustCompile(`(?m)^# tier: slow$`)
+
+// Scripts runs the scripts in the package's testdata/script that belong to the selected test tiers. With
+// ZOOCTL_TEST_VIA=shell, each zooctl command is sent through zooctl's shell, where it must behave the same.
 func Scripts(t *testing.T) {
 	t.Parallel()
 	scripts, err := filepath.Glob("testdata/script/*.txtar")
 	if err != nil || len(scripts) == 0 {
 		t.Fatal(scripts, err)
 	}
-	ensemble := scripttest.Start(t)
-	for _, mode := range []string{"cli", "shell"} {
-		if only := os.Getenv("ZOOCTL_TEST_VIA"); only != "" && only != mode {
-			continue
+	scripts = slices.DeleteFunc(scripts, func(file string) bool {
+		if IsSlowScript(t, file) {
+			return !testkind.RunsSlowTier()
 		}
-		t.Run(mode, func(t *testing.T) {
-			if !*update { // with -update, both modes write the same files
-				t.Parallel()
-			}
-			ensemble.Run(t, mode, *update, scripts)
-		})
+		return !testkind.RunsFastTier()
+	})
+	if len(scripts) == 0 {
+		t.Skip("no script of this package is in the selected tier")
 	}
+	ensemble := scripttest.Start(t)
+	mode := cmp.Or(os.Getenv("ZOOCTL_TEST_VIA"), "cli")
+	t.Run(mode, func(t *testing.T) { ensemble.Run(t, mode, *update, scripts) })
+}
+
+// IsSlowScript reports whether a script is in the slow test tier.
+func IsSlowScript(t *testing.T, file string) bool {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slowMarker.Match(text)
 }

@@ -42,7 +42,7 @@ func TestOneStoreHasAKeyAndTrustedCertificates(t *testing.T) {
 }
 
 func TestHintForAnOldStoreGivesOneThatWorks(t *testing.T) {
-	testkind.Slow(t)
+	testkind.SkipIfShort(t)
 	testkind.Program(t, "keytool")
 	s, dir := store(t, "legacy.p12"), t.TempDir()
 	s.Name = filepath.Join(dir, "it's old.p12")

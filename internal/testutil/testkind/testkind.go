@@ -1,16 +1,17 @@
-// Package testkind lets a test declare, in its first line, that it is slow or what it needs. Each
-// function skips the test in the runs that it is not meant for. A test that declares nothing runs
-// on the embedded servers, under the race detector, and on Apache ZooKeeper.
+// Package testkind lets a test declare its tier and its requirements in its first lines. Each function skips the
+// test in the runs that it does not apply to. A test that declares nothing is in the fast tier. It runs on the
+// embedded servers, under the race detector, and on Apache ZooKeeper.
 //
-// The Makefile and scripts/ci describe a run with -short and these variables:
+// The Makefile and scripts/ci configure a run with -short and these environment variables:
 //
-//	ZOOCTL_TEST_ENGINE=apache      the servers of tests are Apache ZooKeeper
-//	ZOOCTL_TEST_DIST=FOLDER        its distribution; by default the installed one
-//	ZOOCTL_TEST_APACHE=required    'make tools' has run, so a missing tool is a failure
-//	ZOOCTL_TEST_PROGRAMS=required  a missing program, such as zsh or strace, is a failure
-//	ZOOCTL_TEST_RESTARTS=required  the tests that are slow on Apache ZooKeeper run there, too
-//	ZOOCTL_TEST_REPEATED=skip      another part of CI has the repeated tests
-//	ZOOCTL_TEST_NIGHTLY=1          sweeps have their full length
+//	ZOOCTL_TEST_TIER=fast|slow|all  the tiers to run; the default is fast, or all if -run is given
+//	ZOOCTL_TEST_ENGINE=apache       tests use Apache ZooKeeper servers
+//	ZOOCTL_TEST_DIST=DIR            the Apache distribution; the default is the installed one
+//	ZOOCTL_TEST_APACHE=required     'make tools' has run, so a missing tool is a failure
+//	ZOOCTL_TEST_PROGRAMS=required   a missing program, such as zsh or strace, is a failure
+//	ZOOCTL_TEST_RESTARTS=required   run the tests marked with [SlowOnApache] on Apache ZooKeeper too
+//	ZOOCTL_TEST_REPEATED=skip       skip the tests marked with [Repeated]
+//	ZOOCTL_TEST_NIGHTLY=1           randomized and exhaustive tests use their full sample size
 package testkind
 
 import (
@@ -21,12 +22,12 @@ import (
 	"testing"
 )
 
-// Slow marks a test that spends its time starting processes or copying values. 'make test' runs it.
-// The runs with -short, which are 'make race' and 'make apache', would learn nothing new from it.
-func Slow(t testing.TB) {
+// SkipIfShort skips the test in runs with -short, which are 'make race' and 'make apache'. Use it for a test that
+// mostly starts processes or copies data, because repeating it there would find nothing new.
+func SkipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("slow: 'make test' runs it")
+		t.Skip("skipped with -short: 'make test-all' runs it")
 	}
 }
 
@@ -55,7 +56,7 @@ func Apache(t testing.TB, why string) {
 	}
 }
 
-// Linux marks a test whose subject exists only there.
+// Linux marks a test of a feature that only Linux has.
 func Linux(t testing.TB, what string) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -63,7 +64,7 @@ func Linux(t testing.TB, what string) {
 	}
 }
 
-// Unix marks a test that needs what Windows lacks, such as sh, signals, file modes or symbolic links.
+// Unix marks a test that needs a feature that Windows lacks, such as sh, signals, file modes or symbolic links.
 func Unix(t testing.TB, what string) {
 	t.Helper()
 	if runtime.GOOS == "windows" {
@@ -71,7 +72,7 @@ func Unix(t testing.TB, what string) {
 	}
 }
 
-// Tools marks a test that needs what 'make tools' installs, such as Java or kazoo.
+// Tools marks a test that needs a tool from 'make tools', such as Java or kazoo.
 func Tools(t testing.TB) {
 	t.Helper()
 	if !required("apache") {
@@ -113,7 +114,7 @@ func Target(t testing.TB, target string) {
 	}
 }
 
-// Repeated marks a test that two parts of CI would run in the very same way.
+// Repeated marks a test that would run identically in two CI steps, so that one step can skip it.
 func Repeated(t testing.TB) {
 	t.Helper()
 	if SkipsRepeated() {
@@ -121,8 +122,8 @@ func Repeated(t testing.TB) {
 	}
 }
 
-// Nightly reports whether 'make nightly' runs the test. There a sweep has its full length; in other runs it makes
-// the same checks on fewer samples.
+// Nightly reports whether 'make nightly' runs the test. Randomized and exhaustive tests use their full sample
+// size in that run, and make the same checks on fewer samples otherwise.
 func Nightly() bool { return os.Getenv("ZOOCTL_TEST_NIGHTLY") == "1" }
 
 // SkipsRepeated reports whether [Repeated] skips.
