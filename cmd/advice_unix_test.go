@@ -61,6 +61,7 @@ func mustCreate(t *testing.T, conn *ops.Conn, path string, o ops.CreateOptions) 
 }
 
 func TestAdviceNamesTheClientThatCreatesItsZnodeAgain(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -126,6 +127,7 @@ func TestAdviceClosesAZnodeThatWasCreatedWhileTheACLChanged(t *testing.T) {
 }
 
 func TestAdviceOfDoctorOnOldZnodes(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -48,6 +49,7 @@ func lineWith(c *cobra.Command, i int, word string) []string {
 }
 
 func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	home := t.TempDir()
 	// A command that reads asks the servers whether "stage:" is a znode.
@@ -98,6 +100,7 @@ func TestEveryCommandReadsContextsAndFilesAlike(t *testing.T) {
 }
 
 func TestNoCommandTakesAPatternForANameInSilence(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

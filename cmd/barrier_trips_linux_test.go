@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -82,6 +83,7 @@ func TestLastMemberPassesIfAnotherOpensFirst(t *testing.T) {
 }
 
 func TestLastMemberKeepsItsPlaceIfAnotherHasJustLeft(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for path, l := range map[string]loss{"/refused": noLoss, "/unanswered": lostReplies} {
@@ -111,6 +113,7 @@ func TestLastMemberKeepsItsPlaceIfAnotherHasJustLeft(t *testing.T) {
 }
 
 func TestLastMemberFindsItsRoundBehindALaterOne(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	first := lab.join(t.Context(), t, "/barrier", 2)

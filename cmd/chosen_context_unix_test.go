@@ -41,6 +41,7 @@ reconfig rm 9
 `
 
 func TestWorkThatOutlastsSessionsNamesTheChosenContextOnce(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	home := t.TempDir()

@@ -102,6 +102,7 @@ var openings = map[string]map[string]string{
 // TestCompletionKeepsNamesAsText completes random names of znodes in each quote of each shell:
 // the line then stands for the name, and nothing in it was run.
 func TestCompletionKeepsNamesAsText(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	seed := uint64(clustertest.EnvInt(t, "COMPLETION_SEED", 1))
@@ -147,6 +148,7 @@ func TestCompletionKeepsNamesAsText(t *testing.T) {
 }
 
 func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.First(clustertest.Start(t, 1))
@@ -164,6 +166,7 @@ func TestShellsCompleteVariablesFilesAndPrograms(t *testing.T) {
 }
 
 func TestTabGoesOnBelowAParentInEachShell(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 const nameOfCommand = `(\b(cmd|c|sub|parent|Parent\(\))\.(Name\(\)|CommandPath\(\)|Use\b)|CommandName\([\w.]+\))`
@@ -29,6 +30,7 @@ var shortcuts = []struct {
 }
 
 func TestNoCodeBranchesOnNamesOrReadsTheRawLine(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	sources := map[string]string{}
 	err := fs.WalkDir(os.DirFS("."), ".", func(path string, _ fs.DirEntry, err error) error {

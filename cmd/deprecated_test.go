@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // deprecatedInUse names the deprecated functions that stand outside a deprecated.go, or that the source of their own
@@ -70,6 +72,7 @@ func deprecatedInUse(t *testing.T, source fs.FS) (problems []string) {
 }
 
 func TestDeprecatedFunctionsAreAsideAndUnused(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, problem := range deprecatedInUse(t, os.DirFS("..")) {
 		t.Error(problem)

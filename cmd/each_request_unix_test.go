@@ -158,6 +158,7 @@ var (
 // A command gives the same result as without the fault. Only the loss of a write's connection or of the session may end
 // it, with a status that says so.
 func TestEachRequestOfEachCommandMayFail(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	if missing := commandsWithoutALine(cmd.Tree()); len(missing) > 0 {

@@ -42,6 +42,7 @@ func exampleLines() (lines []string) {
 // TestExamples has bash and zsh read every example in help, and the commands take what they are
 // called with: each command, flag and argument that is shown can be typed.
 func TestExamples(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	for _, shell := range []string{"bash", "zsh"} {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,6 +21,7 @@ import (
 // undo must restore the last command exactly, or refuse and change nothing. Without the writer it must not refuse
 // a saved command. GATE_SEED and GATE_STEPS make other and longer runs.
 func TestRandomChangesCanBeUndone(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	seed := clustertest.EnvInt(t, "GATE_SEED", 1)
 	m := &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(uint64(seed), 0))}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -60,6 +61,7 @@ func gateFixture(t *testing.T, servers string) *operator {
 // TestEveryChangePassesTheGate walks the tree of commands. App.Begin guards each one that writes, unless it is
 // declared as gated: then it has to show here that it is.
 func TestEveryChangePassesTheGate(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	each(Tree(), func(c *cobra.Command) {
@@ -145,6 +147,7 @@ func TestCommandsDoNotWriteByThemselves(t *testing.T) {
 }
 
 func TestUndoRestoresWhatWasWrittenDuringTheQuestion(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"rm -r /app", "rm /app/a", "set /app/a mine", "txn ~/txn"} {
@@ -161,6 +164,7 @@ func TestUndoRestoresWhatWasWrittenDuringTheQuestion(t *testing.T) {
 }
 
 func TestZnodeRecreatedDuringTheQuestionStays(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"find /app --name a --delete", "mv /app /new", "mv /app two:/new", "apply ~/b.yaml /app --prune", "cp /app/b /app/a --overwrite"} {
@@ -176,6 +180,7 @@ func TestZnodeRecreatedDuringTheQuestionStays(t *testing.T) {
 }
 
 func TestBusyZnodeIsChangedWithAMark(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{"rm -r /app", "txn ~/txn"} {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -19,6 +20,7 @@ import (
 // TestKilledAtItsFirstWrite: the guard knows the session before that has a znode, so no instant is left in which a
 // kill blocks others until the session expires.
 func TestKilledAtItsFirstWrite(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	guarded := map[string]string{ // the command, and what follows its path
 		"lock run":       "-- true",

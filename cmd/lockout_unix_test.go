@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -44,6 +45,7 @@ func lockoutFixture(t *testing.T, servers string) *operator {
 }
 
 func TestEveryLockoutIsAnnounced(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	each(Tree(), func(c *cobra.Command) {
@@ -81,6 +83,7 @@ func announcesLockout(o *operator, line string) {
 }
 
 func TestMistypedPasswordForANewZnodeIsAnnounced(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{

@@ -74,6 +74,7 @@ func TestEveryDryRunIsInTheModel(t *testing.T) {
 // TestADryRunListsWhatTheRealRunChanges runs each line on random znodes and files. PREVIEW_SEED and PREVIEW_ROUNDS
 // make other and longer runs.
 func TestADryRunListsWhatTheRealRunChanges(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	rounds := 4
 	if testkind.Nightly() {

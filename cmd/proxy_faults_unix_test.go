@@ -19,6 +19,7 @@ import (
 )
 
 func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	const window, most = 5 * time.Second, 20
@@ -69,6 +70,7 @@ func TestServerThatClosesEveryConnectionGetsFew(t *testing.T) {
 
 // This Keeper has no /keeper/api_version, so each unknown operation costs a session.
 func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newFaultLab(t)
@@ -81,6 +83,7 @@ func TestLockFallsBackOnAnUnrecognisedKeeper(t *testing.T) {
 }
 
 func TestServerCommandsOnKeeper(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newFaultLab(t)

@@ -189,6 +189,7 @@ func servicesAt(t *testing.T, secure, dir string) int {
 }
 
 func TestServicesOutliveTheirCertificates(t *testing.T) {
+	testkind.Slow(t)
 	if clustertest.Engine() != "embedded" {
 		onApache39(t)
 	}
@@ -271,6 +272,7 @@ func TestServicesOutliveTheirCertificates(t *testing.T) {
 }
 
 func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
@@ -293,6 +295,7 @@ func TestServicesSayWhyTheyHaveNoServer(t *testing.T) {
 
 // A worker that is told to end during an outage has finished its task all the same.
 func TestResultOfAnEndingWorkerWaitsForAServer(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	server, dir := clustertest.First(clustertest.Start(t, 1)), t.TempDir()

@@ -14,6 +14,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -102,6 +103,7 @@ func (o *operator) runAny(line string, d *dialog) int {
 }
 
 func TestNoCommandNeedsToCreateWhatExists(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	eachPathUse(t, func(o *operator, line string, use pathUse) {
 		d := &dialog{}
@@ -117,6 +119,7 @@ func TestNoCommandNeedsToCreateWhatExists(t *testing.T) {
 }
 
 func TestNoCommandLosesAForeignValue(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const value = "02:00-04:00"
 	eachPathUse(t, func(o *operator, line string, use pathUse) {

@@ -133,6 +133,7 @@ func checkRoundTrips(t *testing.T, line string, res tripResult, most int) {
 
 // The counts include the opening and the closing of the session, but not the handshake of TCP.
 func TestCommandsTakeFewRoundTrips(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for _, c := range []struct {
@@ -188,6 +189,7 @@ func TestCommandsTakeFewRoundTrips(t *testing.T) {
 
 // The close may be applied without its reply, or that of the read before it. Then a new session reads again.
 func TestLastReadIsRepeatedAfterALoss(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for name, l := range map[string]loss{"requests": lostRequests, "close": lostClose, "replies": lostReplies} {
@@ -204,6 +206,7 @@ func TestLastReadIsRepeatedAfterALoss(t *testing.T) {
 }
 
 func TestWriteThatNeedsNoSessionOutlastsIt(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	lab.mustRun(t, "queue push /queue first --id first")
@@ -228,6 +231,7 @@ func TestWriteThatNeedsNoSessionOutlastsIt(t *testing.T) {
 }
 
 func TestPopFindsOutThatItHasDeletedItsItem(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for name, l := range map[string]loss{"requests": lostRequests, "replies": lostReplies} {
@@ -240,6 +244,7 @@ func TestPopFindsOutThatItHasDeletedItsItem(t *testing.T) {
 }
 
 func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	lab.mustRun(t, "queue push /queue item")
@@ -254,6 +259,7 @@ func TestOnlyOneOfTwoPopsSucceedsForAnItem(t *testing.T) {
 }
 
 func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	for name, c := range map[string]struct {
@@ -284,6 +290,7 @@ func TestLastWriteNoticesTheEndOfItsSession(t *testing.T) {
 }
 
 func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	lab.mustRun(t, "queue push /queue item")
@@ -317,6 +324,7 @@ func TestLastWriteNoticesThatItsZnodeIsGone(t *testing.T) {
 }
 
 func TestPushLeavesNoTicketWhoseReplyWasLost(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newTripLab(t)
 	lab.mustRun(t, "queue push /queue first")
@@ -342,6 +350,7 @@ func TestHintAfterTheLastRequestGetsANewSession(t *testing.T) {
 
 // With one claim for each round trip, more slots would not make a distant worker faster.
 func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
@@ -361,6 +370,7 @@ func TestWorkerClaimsForAllFreeSlotsAtOnce(t *testing.T) {
 
 // The watch that comes with the claim says that the entry is still the same one.
 func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)
@@ -380,6 +390,7 @@ func TestWorkerDoesNotReadAQuickItemAgain(t *testing.T) {
 
 // A server builds each reply in its heap, and a claim reads a value of unknown size.
 func TestWorkerReadsNoMoreValuesAtOnceThanTheBudgetHolds(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	lab := newTripLab(t)

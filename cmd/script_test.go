@@ -16,6 +16,7 @@ func TestScript(t *testing.T) { cmdtest.Scripts(t) }
 
 // TestAdvice runs the scripts that provoke hints and follow them.
 func TestAdvice(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	scripts, err := filepath.Glob("../testdata/advice/*.txtar")

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -68,6 +69,7 @@ func selectorFixture(t *testing.T, servers string) *operator {
 }
 
 func TestEverySelectorIsNamedIfItMatchesNothing(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	named := regexp.MustCompile(`(?m)^zooctl: .*(matches no|match nothing|s nothing for|no entry of).*$`)
@@ -114,6 +116,7 @@ func TestEverySelectorIsNamedIfItMatchesNothing(t *testing.T) {
 }
 
 func TestIgnoreNamesTheSameZnodesInEitherTree(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.must("rm /stage/extra")
@@ -133,6 +136,7 @@ func TestIgnoreNamesTheSameZnodesInEitherTree(t *testing.T) {
 }
 
 func TestPruneStopsAtWhatAPatternWasMeantToSpare(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.create("/one/stage/extra/lock", "")
@@ -153,6 +157,7 @@ func TestPruneStopsAtWhatAPatternWasMeantToSpare(t *testing.T) {
 }
 
 func TestMapClosesOpenZnodesOfEverySource(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	o := selectorFixture(t, clustertest.Start(t, 1))
 	o.file("ann", "ann:secret")
@@ -192,6 +197,7 @@ var entryUses = map[string]string{
 }
 
 func TestNoCommandStoresAPasswordAsAHash(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	takesEntry := regexp.MustCompile(`ENTRY|OLD=NEW`)

@@ -76,6 +76,7 @@ func TestServicesTellSystemdThatTheyAreReady(t *testing.T) {
 }
 
 func TestIdleWorkersAndStandbysWriteNothing(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)

@@ -16,6 +16,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // runLine runs a line in this process, and returns its exit code and all that it printed.
@@ -106,6 +107,7 @@ func TestEveryCommandRefusesAWrongNumberOfArguments(t *testing.T) {
 }
 
 func TestEveryFlagCompletesItsChoices(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	seen := 0
 	each(Tree(), func(c *cobra.Command) {

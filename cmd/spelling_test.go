@@ -169,6 +169,7 @@ func (s speller) line(m meaning) []string {
 }
 
 func TestFlagsMeanTheSameInAnyOrderAndSpelling(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	random, lines := rand.New(rand.NewPCG(1, 2)), 0

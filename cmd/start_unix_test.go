@@ -16,6 +16,7 @@ import (
 
 // TestProgramDoesLittleBeforeMain: most of the time of a command like get is the start of the process.
 func TestProgramDoesLittleBeforeMain(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	program := filepath.Join(t.TempDir(), "zooctl")

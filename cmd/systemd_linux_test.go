@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -57,6 +58,7 @@ func (u unit) await(text string) (all string) {
 }
 
 func TestServicesTellSystemdThatTheyWaitForAServer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for _, line := range []string{
@@ -85,6 +87,7 @@ func TestServiceServesTheWatchdog(t *testing.T) {
 }
 
 func TestLockRunSpeaksForAUnitOnlyAsItsMainProcess(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for name, start := range map[string]string{"old systemd": "", "systemd 248": "export SYSTEMD_EXEC_PID=$$; "} {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -63,6 +64,7 @@ func TestPopsDeliverEachItemOnceOnAServerThatThrottles(t *testing.T) {
 
 // These commands outlast --connect-timeout, as they do in an outage.
 func TestTimeoutEndsAWriteThatIsAlwaysThrottled(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	lab := newFaultLab(t)
 	for _, text := range []string{"queue push /q v", "counter next /c", "barrier set /b"} {

@@ -10,12 +10,14 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 // TestCommandsUseTLS: contexts, flags and variables connect to a server that requires a certificate, and so do
 // commands under a lock. A TLS mismatch in either direction gets a clear error.
 func TestCommandsUseTLS(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	certs := wiretest.Certificates(t)
 	home := t.TempDir()

@@ -78,6 +78,7 @@ func (u tourist) command(t *testing.T, s stop, format string) *exec.Cmd {
 // TestTour checks the answer of every command as JSON, as YAML and as text in a window. A line that writes can
 // run only once on an ensemble, so each format has its own, and they pass each stop together.
 func TestTour(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	inJSON, inYAML, inText := newTourist(t), newTourist(t), newTourist(t)

@@ -20,6 +20,7 @@ import (
 // TestEveryCommandAcceptsWhatTabCompletes completes the first path of each line of the tour to a
 // parent, which Tab ends with a slash.
 func TestEveryCommandAcceptsWhatTabCompletes(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	u := newTourist(t)

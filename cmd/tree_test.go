@@ -12,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // TestTree checks the help, the annotations and the script of every command.
@@ -45,8 +46,11 @@ func TestTree(t *testing.T) {
 			}
 			name := strings.ReplaceAll(cli.CommandName(c), " ", "_")
 			ofRoot, _ := filepath.Glob("testdata/script/" + name + ".txtar")
-			if ofGroups, _ := filepath.Glob("*/testdata/script/" + name + ".txtar"); len(ofRoot)+len(ofGroups) == 0 {
+			ofGroups, _ := filepath.Glob("*/testdata/script/" + name + ".txtar")
+			if scripts := append(ofRoot, ofGroups...); len(scripts) == 0 {
 				t.Errorf("no script tests this command: its package needs testdata/script/%s.txtar", name)
+			} else if testkind.IsSlowScript(t, scripts[0]) {
+				t.Errorf("%s must be in the fast tier, which covers every command", scripts[0])
 			}
 		})
 	})

@@ -104,6 +104,7 @@ func (m *mover) check(when string) {
 }
 
 func TestAMoveCanBeFinishedFromEachRequest(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
@@ -151,6 +152,7 @@ func (m *mover) stopAtFirstWrite() (output string) {
 }
 
 func TestAnUnfinishedMoveCarriesADeletionOver(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
 	output := m.stopAtFirstWrite()
@@ -163,6 +165,7 @@ func TestAnUnfinishedMoveCarriesADeletionOver(t *testing.T) {
 }
 
 func TestAnUnfinishedMoveKeepsWhatOthersWriteAtTheTarget(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "the kind of server makes no difference to it")
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "/new")
@@ -177,6 +180,7 @@ func TestAnUnfinishedMoveKeepsWhatOthersWriteAtTheTarget(t *testing.T) {
 }
 
 func TestAMoveToAFolderSurvivesAHalfWrittenFolder(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "the kind of server makes no difference to it")
 	t.Parallel()
 	m := newMover(newOperator(t, clustertest.Start(t, 1)), 1, "@~/new/")

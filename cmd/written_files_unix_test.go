@@ -106,6 +106,7 @@ func TestAKeptFileKnowsItsTree(t *testing.T) {
 }
 
 func TestNoCommandPrintsNullForNothing(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "the kind of server makes no difference to it")
 	t.Parallel()
 	o := newOperator(t, clustertest.Start(t, 1))
@@ -158,6 +159,7 @@ for document in yaml.safe_load_all(sys.stdin.buffer):
 `
 
 func TestPyYAMLReadsAnExportUnchanged(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	python := testkind.PythonWithYAML(t)

@@ -103,6 +103,7 @@ func expect(t *testing.T, ctx context.Context, c *ops.Conn, path, want string) {
 // TestKillAllUnderWrites kills every server at once while clients write. What was
 // acknowledged must be there afterwards.
 func TestKillAllUnderWrites(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	for _, engine := range engines() {
 		for name, load := range map[string]struct{ writes, size int }{

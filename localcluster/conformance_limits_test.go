@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -220,6 +221,7 @@ func limitFramesTo(t *testing.T, engine string, limit int) {
 
 // TestLogHasItsOwnDirectory: with dataLogDir the log is there, and both directories are held.
 func TestLogHasItsOwnDirectory(t *testing.T) {
+	testkind.Slow(t)
 	dir := t.TempDir()
 	cfg := filepath.Join(dir, "zoo.cfg")
 	write := func(name, text string) {

@@ -26,6 +26,7 @@ type portRange struct{ begin, end time.Time }
 // begun and ended an fsync: that nothing is lost when servers are killed does not show
 // it, because the kernel keeps what a killed process has written.
 func TestFsyncBeforeAck(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "it starts no others")
 	strace := testkind.Program(t, "strace")
 	ctx := fresh(t)

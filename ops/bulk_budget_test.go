@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -47,6 +48,7 @@ func scanSize(ctx context.Context, t *testing.T, c *ops.Conn, opts ops.ScanOptio
 }
 
 func TestLargeValuesAfterSmallOnesStayWithinTheBudget(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const small, large, size = 1000, 50, 1_000_000
 	direct := dial(t, clustertest.Start(t, 1))
@@ -96,6 +98,7 @@ func TestValuesReadInTurnPassTheServersCache(t *testing.T) {
 }
 
 func TestLongListsAfterShortOnesStayWithinTheBudget(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	paths := plant(t, direct, "/t/a", 1, 0)
@@ -170,6 +173,7 @@ func TestSmallValuesShareRequests(t *testing.T) {
 }
 
 func TestScanForStatsLeavesLargeValuesOnTheServer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const n, size = 600, 10_000
 	direct := dial(t, clustertest.Start(t, 1))

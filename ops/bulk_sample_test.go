@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -69,6 +70,7 @@ func simulatePass(all []*Visit, values [][]byte, random func() uint64) (peak, ba
 
 // TestSampleKeepsPendingValuesWithinTheBudget gives the figures of the manual with -v -sampled-passes 2500.
 func TestSampleKeepsPendingValuesWithinTheBudget(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	large := make([]byte, MaxRequest)

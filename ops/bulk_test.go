@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -16,6 +17,7 @@ import (
 // TestReadAllPassesOverFailures reads a thousand znodes at once, among them some that are not there, one that
 // may not be read, and a few whose values fill a frame by themselves.
 func TestReadAllPassesOverFailures(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -72,6 +74,7 @@ func TestReadAllPassesOverFailures(t *testing.T) {
 // TestWalkOfMoreChildrenThanAFrameHolds lists a parent whose list of children is longer than a server's
 // jute.maxbuffer, and a thousand below it.
 func TestWalkOfMoreChildrenThanAFrameHolds(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 3)), t.Context()
 	must(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -66,6 +67,7 @@ func (m *messages) count(part string) int {
 }
 
 func TestSilentAddressGetsAnotherConnection(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	var connections atomic.Int32
 	addr := frontOf(t, clustertest.Start(t, 1), func(client, _ net.Conn) bool {
@@ -105,6 +107,7 @@ func asReadOnly(client, server net.Conn) bool {
 }
 
 func TestReadOnlyServerIsTheLastResortOfReaders(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	readOnly := frontOf(t, server, asReadOnly)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -19,6 +20,7 @@ import (
 // TestDistantServersAreReached: servers that answer after a second are used, also after the connection
 // was lost, and the sessions that they have opened in vain are closed.
 func TestDistantServersAreReached(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	var distant []string

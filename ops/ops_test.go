@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -174,6 +175,7 @@ func TestWatches(t *testing.T) {
 
 // TestWatchAtOnce watches while the library still sets up its connection.
 func TestWatchAtOnce(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	for range 20 {
@@ -190,6 +192,7 @@ func TestWatchAtOnce(t *testing.T) {
 // TestWatchMissesNothing changes a znode while its watcher is disconnected, and delivers the next server's
 // replies together. The changed znode gets an event, and unchanged ones get none.
 func TestWatchMissesNothing(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	other := dial(t, servers)
@@ -342,6 +345,7 @@ func dialFails(t *testing.T, cfg ops.Config, want error, text string) {
 }
 
 func TestNoServer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	l := wiretest.Listen(t)
 	refused := l.Addr().String()

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -42,6 +43,7 @@ func failedEntries(codes ...wire.Code) faultproxy.Fate {
 }
 
 func TestACodeMeansTheSameInRepliesAndEntries(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must(direct.Create(ctx, "/a", nil, ops.CreateOptions{}))(t)
@@ -114,6 +116,7 @@ func TestRepetitionsEnd(t *testing.T) {
 }
 
 func TestLoopOverAWriteThatCostsTheConnectionEnds(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	direct := dial(t, clustertest.Start(t, 1))
 	for name, size := range map[string]int{"small": 0, "large": 100_000} {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -15,6 +16,7 @@ import (
 // TestScanVisitsParentsFirst scans a subtree that is larger than what is read ahead, with values
 // that are too large to be read ahead all at once.
 func TestScanVisitsParentsFirst(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	value := []byte(strings.Repeat("v", 100<<10))
@@ -121,6 +123,7 @@ func TestUnreadableZnodeIsNamed(t *testing.T) {
 // TestScanReadsNoFartherThanItsMemory creates a znode far behind the visited one. A scan that had read all
 // lists of children by then would miss it.
 func TestScanReadsNoFartherThanItsMemory(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	must(c.Create(ctx, "/wide", nil, ops.CreateOptions{}))(t)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -12,6 +13,7 @@ import (
 )
 
 func TestFallbacksForOtherServers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	direct, ctx := dial(t, clustertest.Start(t, 1)), t.Context()
 	paths := plant(t, direct, "/t/a", 3, 1)

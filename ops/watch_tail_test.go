@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
 // TestTailReportsWhatItDropped has more znodes change than are remembered: the memory that they take is given
 // back, and the caller is told.
 func TestTailReportsWhatItDropped(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := &zkTransport{c: &Conn{}}
 	s.seen.Store(&Mark{Zxid: 7})

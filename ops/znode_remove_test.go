@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -27,6 +28,7 @@ func (f afterMulti) Write(line []byte) (int, error) {
 }
 
 func TestInterruptedRemoveTellsHowManyZnodesAreGone(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	c := dial(t, servers)
@@ -102,6 +104,7 @@ func fill(t *testing.T, c *ops.Conn, path string, n int) []string {
 }
 
 func TestRemoveDeletesMoreChildrenThanAReplyHolds(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, clustertest.Start(t, 1))
 	const children = 45_000 // with names of 100 bytes: the list is longer than a server's jute.maxbuffer
@@ -114,6 +117,7 @@ func TestRemoveDeletesMoreChildrenThanAReplyHolds(t *testing.T) {
 }
 
 func TestRemoveGoesOnAfterALostAnswer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers, ctx := clustertest.Start(t, 1), t.Context()
 	fill(t, dial(t, servers), "/a", 5000)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -20,6 +21,7 @@ import (
 // TestZnodeOfOldSessionIsNotOurs: after a reconnect with a new session, the znode of the old one
 // belongs to another client.
 func TestZnodeOfOldSessionIsNotOurs(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	p := wiretest.NewProxy(t, first(s))

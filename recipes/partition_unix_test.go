@@ -53,6 +53,7 @@ func cuttable(t *testing.T) cuttableServers {
 // a lock. The server still answers its client for a while, and shows it the znode that the others
 // have deleted. The command has ended all the same before the next holder starts.
 func TestPartitionHasOneHolder(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	for _, who := range []string{"follower", "leader"} {

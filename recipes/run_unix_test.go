@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -153,6 +154,7 @@ func TestReleasedAfterTheGroupHasEnded(t *testing.T) {
 // Its command, which ignores SIGTERM, has ended before the servers can give the lock to another
 // client.
 func TestCommandEndsBeforeTheSession(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	k := wiretest.NewProxy(t, first(s))
@@ -166,6 +168,7 @@ func TestCommandEndsBeforeTheSession(t *testing.T) {
 
 // TestDeletedZnodeEndsTheCommand: deleting its znode ends a command.
 func TestDeletedZnodeEndsTheCommand(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	other := dial(t, s)

@@ -227,6 +227,7 @@ func TestPermitCosts(t *testing.T) {
 // TestPermitsSurviveLostReplies loses the reply to each kind of request in turn, and breaks the connection with it,
 // while permits are taken, waited for and given back: none is lost, and none is had twice.
 func TestPermitsSurviveLostReplies(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	looker, other := dial(t, s), dial(t, s)

@@ -68,6 +68,7 @@ func do(t *testing.T, f func(context.Context, []string) (localcluster.Status, er
 
 // TestServersDieAsTheCommandSucceeds: the caller learns how the command has ended, though no server is left to release the lock or to record the success.
 func TestServersDieAsTheCommandSucceeds(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
@@ -111,6 +112,7 @@ func TestSuccessIsRecordedByServersThatReturn(t *testing.T) {
 // TestLostLockDelaysNobody: a holder that is cut off returns soon after its command has ended,
 // and not only when its session would be over: the next holder can be started elsewhere.
 func TestLostLockDelaysNobody(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	p := wiretest.NewProxy(t, first(s))

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -46,6 +47,7 @@ func (d *doubted) stands() bool {
 // the lock is lost, those that are there go on. A machine that is so busy that the lock is lost
 // first has shown nothing: then it is done again.
 func TestCommandWhileTheLockIsInDoubt(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	for turn := 1; !suspended(t, s, "/turn"+strconv.Itoa(turn)); turn++ {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -185,6 +186,7 @@ func TestLockOutlivesAShortCommand(t *testing.T) {
 
 // A failed record of a try stops no command, unless it shows that the lock is lost.
 func TestCommandDoesNotStartAfterARecordHasShownTheLoss(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	expire := func(t *testing.T, _, holder *ops.Conn, server string) faultproxy.Fate {
 		closeSession(t, server, holder)

@@ -12,6 +12,8 @@ import (
 	"unicode"
 
 	"github.com/c-bata/go-prompt"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // document is a line with the cursor at its end.
@@ -212,6 +214,7 @@ func FuzzComplete(f *testing.F) {
 
 // Tab types the common part of two names, the user a letter, Tab the rest and a slash, and so on for each level.
 func TestWhatTabTypesIsReadAsThePath(t *testing.T) {
+	testkind.Slow(t)
 	parts := strings.Split(`a,1,2,ä,日, ,',",\,;,&,|,>,<,<<,#,!,$,$?,{,[,*,-,=,~,@`, ",")
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 5000 {

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testport"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -153,6 +154,7 @@ func TestReconfigNamesThePermissionThatItLacks(t *testing.T) {
 
 // TestReconfigTellsWhatBecameOfAChange: after a lost connection the members tell whether the change was made.
 func TestReconfigTellsWhatBecameOfAChange(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Reconfig, c.SkipACL, c.TickTime = true, true, 100*time.Millisecond })
 	one, _, _ := strings.Cut(servers, ",")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -69,6 +70,7 @@ func busy(t *testing.T, conn *ops.Conn) {
 
 // TestTopScreens compares both pages in three sizes.
 func TestTopScreens(t *testing.T) {
+	testkind.Slow(t)
 	servers := clustertest.Start(t, 3)
 	worker, watcher := clustertest.Dial(t, clustertest.First(servers)), clustertest.Dial(t, clustertest.First(servers))
 	_, err := worker.Create(t.Context(), "/worker", nil, ops.CreateOptions{Ephemeral: true})

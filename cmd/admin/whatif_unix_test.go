@@ -23,6 +23,7 @@ import (
 
 // TestWhatIfHoldsWhenTheServerIsKilled asks --whatif in several ways, kills the server, and writes.
 func TestWhatIfHoldsWhenTheServerIsKilled(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
@@ -131,6 +132,7 @@ func writes(t *testing.T, e *processes, expected bool) bool {
 
 // TestEveryFormatSaysWhatWasNotAsked: one server's address, and the stock whitelist.
 func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "the formats are the same for all servers")
 	t.Parallel()
@@ -164,6 +166,7 @@ func TestEveryFormatSaysWhatWasNotAsked(t *testing.T) {
 }
 
 func TestVerdictComesFirstOnATerminal(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Embedded(t, 3, func(c *server.Config) { c.Words, c.PeerTick = []string{"srvr"}, time.Second/5 })

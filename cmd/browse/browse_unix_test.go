@@ -334,6 +334,7 @@ func TestBrowseSmallWindows(t *testing.T) {
 // TestKeysNeverWaitForServers: with 100,000 children and a paused server, keys work at once, and the
 // tree goes on when the server does. A signal ends it with the terminal as it was.
 func TestKeysNeverWaitForServers(t *testing.T) {
+	testkind.Slow(t)
 	zk := clustertest.New(t, clustertest.Size(1))
 	conn := zk.Connect()
 	if _, err := conn.Create(t.Context(), "/many", nil, ops.CreateOptions{}); err != nil {

@@ -45,6 +45,7 @@ var views = []string{"", "\r", "\r/", "\r?", "?", "/", "f", "a", "aname\r", "ana
 var meant = regexp.MustCompile(`(?s)(^|[^a-zA-Z ]|[hjklgGnNy])[du]([^ -~]|\[[A-D]|\[\d~)*y([^ -~]|\[[A-D]|\[\d~)*\r|(a|c|\[2~).*(\x15|0|-N)`)
 
 func TestSlipsWriteNothing(t *testing.T) {
+	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	fill(t, conn, map[string]string{"/app/config": `{"body":"needle"}`})

@@ -210,6 +210,7 @@ func TestSingleServerThatCanGrowServesNoSecondTree(t *testing.T) {
 }
 
 func TestStoredMembersStayAndMovedOnesAreShown(t *testing.T) {
+	testkind.Slow(t)
 	f := newFleet(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
@@ -260,6 +261,7 @@ func TestLogSaysHowToReconfigure(t *testing.T) {
 
 // Only servers 1 and 3 have the write. If 3 voted without it, 2 would win.
 func TestMemberThatHasLostItsDataReturnsAndLosesNoWrite(t *testing.T) {
+	testkind.Slow(t)
 	f := newFleet(t)
 	f.start(three, three...)
 	f.want("zookeeper", three...)
@@ -286,6 +288,7 @@ func TestMemberThatHasLostItsDataReturnsAndLosesNoWrite(t *testing.T) {
 }
 
 func TestLastServerWithDataSaysHowToGoOn(t *testing.T) {
+	testkind.Slow(t)
 	f := newFleet(t)
 	f.start(three, three...)
 	f.write(1, "/kept")
@@ -305,6 +308,7 @@ func TestLastServerWithDataSaysHowToGoOn(t *testing.T) {
 
 // Two emptied servers that meet nobody else are a new ensemble, whose entries must not mix with the old ones.
 func TestMemberWithDataOfAnotherEnsembleStops(t *testing.T) {
+	testkind.Slow(t)
 	f := newFleet(t)
 	f.start(three, three...)
 	f.write(1, "/kept")

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/testutil/testproc"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -29,6 +30,7 @@ import (
 // event that its turn has come is in its socket when it goes on. It queues again, and runs nothing
 // while another client holds the lock.
 func TestPausedWaiterQueuesAgain(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
@@ -73,6 +75,7 @@ func TestLockLostBeforeTheCommandQueuesAgain(t *testing.T) {
 
 // TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict: nothing has run, so the status is not that of a lost job.
 func TestLockLostBeforeTheCommandAndAfterTheWaitIsAConflict(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, servers)
@@ -106,6 +109,7 @@ func deleteChildren(t *testing.T, c *ops.Conn, path string) {
 // TestSignalWhileTheLockIsGranted: SIGTERM at the moment when the client gets the lock ends it,
 // whether the command has started or not, and the lock is free. LOCK_TURNS is how often.
 func TestSignalWhileTheLockIsGranted(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	turns := clustertest.EnvInt(t, "LOCK_TURNS", 10)
 	servers := clustertest.Start(t, 3)
@@ -174,6 +178,7 @@ func TestLockedCommandHasTheTerminal(t *testing.T) {
 // TestStatusOfABusyLock: without the lock the status is 75, or what -E says, on the command line
 // and in a shell; that of the command is its own.
 func TestStatusOfABusyLock(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, servers)
@@ -198,6 +203,7 @@ func TestStatusOfABusyLock(t *testing.T) {
 // TestKilledWaiter: of a program that is killed while it waits, or before it has heard of its first
 // znode, nothing is left for the next one to wait for: its guard ends the session.
 func TestKilledWaiter(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	server, _, _ := strings.Cut(servers, ",")

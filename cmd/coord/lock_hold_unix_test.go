@@ -66,6 +66,7 @@ func TestHolderClosesHighDescriptors(t *testing.T) {
 }
 
 func TestHoldIsAsGoodAsFlock(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")
@@ -95,6 +96,7 @@ func TestHoldIsAsGoodAsFlock(t *testing.T) {
 
 // No command releases what these hold.
 func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
@@ -114,6 +116,7 @@ func TestKillOfItsHolderEndsAZnodeOrAMember(t *testing.T) {
 
 // Earlier versions of 'lock release' send SIGTERM, and then wait for the lock on the file.
 func TestHoldIsReleasedAfterAStraySignal(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Linux(t, "it compares with flock(1), and finds the keeper in /proc")
 	testkind.SkipIfShort(t)
 	testkind.Program(t, "flock")

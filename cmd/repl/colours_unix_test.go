@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -45,6 +46,7 @@ var colouredLines = []struct{ line, shows string }{
 var anyColour = regexp.MustCompile(`\x1b\[([0-9]+;)*([349][0-8]|10[0-7])[;m]`)
 
 func TestTheShellHasColoursUnlessNoColorIsSet(t *testing.T) {
+	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
 	cmdtest.Create(t, conn, "/app/parent/child")

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/shell/ptytest"
 )
@@ -14,6 +15,7 @@ import (
 // TestCtrlCReachesOnlyTheForeground interrupts commands that read, ask or wait, beside lines in the background.
 // The line after each must arrive whole.
 func TestCtrlCReachesOnlyTheForeground(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const reads = "(it shows nothing, but takes a typed line)"
 	for _, term := range []string{"xterm", "dumb"} {

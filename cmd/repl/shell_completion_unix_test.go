@@ -13,6 +13,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
 	"github.com/zooctl/zooctl/cmd/screen/screentest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -77,6 +78,7 @@ func TestSuggestionsFollowOtherClients(t *testing.T) {
 // TestSuggestionsOfManyChildren counts the children that there is no room for, and finds one of which a
 // part was typed.
 func TestSuggestionsOfManyChildren(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)

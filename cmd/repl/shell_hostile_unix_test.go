@@ -95,6 +95,7 @@ func TestShellWithoutAControllingTerminal(t *testing.T) {
 
 // TestShellStopsEndlessOutput interrupts a command of this program and one of the system, and goes on.
 func TestShellStopsEndlessOutput(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	w := plainShell(t, clustertest.Start(t, 1))
 	for _, k := range []struct{ line, output string }{
@@ -129,6 +130,7 @@ func plainShell(t *testing.T, servers string) *ptytest.Terminal {
 
 // TestShellTakesAMegabyte pastes a value that is as long as a server takes, in one line.
 func TestShellTakesAMegabyte(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

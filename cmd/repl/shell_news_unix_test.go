@@ -88,6 +88,7 @@ func TestShellSaysThatThereIsNoQuorum(t *testing.T) {
 
 // Completion has a session of its own, which may need longer to reconnect than its read may take.
 func TestSuggestionsComeWhenTheShellIsConnectedAgain(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	testkind.Embedded(t, "it cuts links")
 	e := clustertest.New(t, clustertest.Size(3))

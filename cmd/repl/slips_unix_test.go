@@ -25,6 +25,7 @@ func clearScreen(w *screentest.Screen) {
 }
 
 func TestCommandThatIsGluedToAPathIsRefusedBeforeAnythingRuns(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, servers)
@@ -53,6 +54,7 @@ func TestCommandThatIsGluedToAPathIsRefusedBeforeAnythingRuns(t *testing.T) {
 
 // The names are relative or absolute, and would be flags, files, contexts or operators if Tab typed them as they are.
 func TestWhatTabTypesRuns(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)

@@ -59,6 +59,7 @@ func TestStatusFollowsWithinTheWindow(t *testing.T) {
 }
 
 func TestStatusFollowsThroughAnOutage(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	testkind.Embedded(t, "it restarts its server")
 	t.Parallel()

@@ -84,6 +84,7 @@ func (w twins) compare(t *testing.T, words []string, normalize func(line string)
 }
 
 func TestGrepAnswersAsGNUGrep(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newTwins(t, "grep")
@@ -110,6 +111,7 @@ func TestGrepAnswersAsGNUGrep(t *testing.T) {
 
 // With -z, GNU grep takes a whole file for one line.
 func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	w := newTwins(t, "grep")
 	files := func(c *exec.Cmd) []string {
@@ -136,6 +138,7 @@ func TestGrepSpansLinesAsGNUGrepDoesWithWholeFiles(t *testing.T) {
 }
 
 func TestFindAnswersAsGNUFind(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	w := newTwins(t, "find")

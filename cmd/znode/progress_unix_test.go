@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -17,6 +18,7 @@ import (
 
 // TestLongWorkShowsItsProgress: on a terminal a bar appears after a while, and is gone at the end.
 func TestLongWorkShowsItsProgress(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	w := ptytest.Start(t, cmdtest.InContext(t, "{servers: ["+clustertest.Start(t, 1)+"]}",
 		`"$0" create /slow; for i in 1 2 3 4 5 6 7 8 9; do "$0" create /slow/$i; done; "$0" rm -r --yes --rate 5 /slow && echo "all gone"`))
@@ -33,6 +35,7 @@ func TestLongWorkShowsItsProgress(t *testing.T) {
 
 // TestCommandsForSubtreesShowTheirProgress uses a distant server, so that each command takes long enough for a bar.
 func TestCommandsForSubtreesShowTheirProgress(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, server)

@@ -23,6 +23,7 @@ import (
 // TestCommandSeesTheFinalStateThroughKills changes znodes while watch and mirror are killed and started at random.
 // Only a run that gets to its end records what it has seen.
 func TestCommandSeesTheFinalStateThroughKills(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	const fromStdin = `cd "$0"; cat > in.$$; sleep 0.03; cat in.$$ >> seen`

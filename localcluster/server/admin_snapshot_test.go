@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -22,6 +23,7 @@ import (
 // TestSnapshotAndRestore: a snapshot that is restored through a follower replaces the tree of every server, also
 // after a restart, and zxids keep growing.
 func TestSnapshotAndRestore(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, asIs)
 	c := wiretest.Connect(t, e.clients[0], lives)
@@ -102,6 +104,7 @@ func TestSnapshotAndRestore(t *testing.T) {
 // TestRestoreOutlastsAnElection: a snapshot that a follower sends to a cut-off leader goes to the next leader, and
 // is restored once.
 func TestRestoreOutlastsAnElection(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	var restores atomic.Int32
 	e := startAdmin(t, 3, func(cfg *server.Config) {

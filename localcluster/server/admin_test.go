@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -182,6 +183,7 @@ func TestConfigurationIsTold(t *testing.T) {
 
 // TestAdminWithoutLeader: most commands need a leader, and answer so.
 func TestAdminWithoutLeader(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 3, asIs)
 	wiretest.Connect(t, e.clients[0], lives)
@@ -201,6 +203,7 @@ func TestAdminWithoutLeader(t *testing.T) {
 // TestAdminLimits: there is one snapshot and one restore in each interval, none if they are disabled, and no
 // larger one than permitted.
 func TestAdminLimits(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, func(cfg *server.Config) { cfg.AdminInterval = time.Hour })
 	wiretest.Connect(t, e.clients[0], lives)
@@ -252,6 +255,7 @@ func TestAdminAnswersAfterASlowUpload(t *testing.T) {
 // TestAdminServerEndsBesideItsClients: a server that stops does not wait for clients of its AdminServer, and
 // removes files that an earlier run has left.
 func TestAdminServerEndsBesideItsClients(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startAdmin(t, 1, asIs)
 	c := wiretest.Connect(t, e.clients[0], lives)

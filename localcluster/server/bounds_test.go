@@ -11,12 +11,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
 func TestDataSurvivesInFoldersThatLookLikePatterns(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"zk [test]", "a*b?", "open[", `back\slash`} {
 		if runtime.GOOS == "windows" && strings.Contains(name, "*") { // no folder can have that name
@@ -41,6 +43,7 @@ func TestDataSurvivesInFoldersThatLookLikePatterns(t *testing.T) {
 // The replies add up to more than a connection may hold, so the server has to make the client wait. Each read
 // still sees the write before it, and not the one after it.
 func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const rounds, reads = 2, 80
 	e := startEnsemble(t, 1, 0)
@@ -63,6 +66,7 @@ func TestLargeReadsBetweenWritesAreAllAnsweredInOrder(t *testing.T) {
 }
 
 func TestConnectionWithTooManyUnreadRepliesIsClosed(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const reads, rounds = 100, 5
 	e := startEnsemble(t, 1, 0)

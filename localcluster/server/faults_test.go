@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -49,6 +50,7 @@ func (e *ensemble) alone(i int) {
 // TestSessionOutlivesElection: a client that asks for a session during an election gets exactly one, on the same
 // connection. If the election takes too long, the connection ends and the client can try again.
 func TestSessionOutlivesElection(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)
 	e.connect(0).Must(wire.OpCreate, wiretest.Create("/n", "", 0))
@@ -85,6 +87,7 @@ func TestSessionOutlivesElection(t *testing.T) {
 // TestIsolatedServer: a leader behind a partition disconnects its clients and accepts no new ones. The majority
 // goes on, and no acknowledged write is lost.
 func TestIsolatedServer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	e.connect(0).Must(wire.OpCreate, wiretest.Create("/n", "", 0))

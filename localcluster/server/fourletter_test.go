@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -20,6 +21,7 @@ const allWords = "conf cons crst dirs dump envi gtmk hash isro mntr ruok srst sr
 // TestWhitelist: which words are answered, by what 4lw.commands.whitelist says. The
 // texts are what 3.9.4 said to the same configuration.
 func TestWhitelist(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		words []string
@@ -49,6 +51,7 @@ func TestWhitelist(t *testing.T) {
 
 // TestWordsWithoutLeader: what a server says that has no quorum.
 func TestWordsWithoutLeader(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	wiretest.Connect(t, e.clients[0], lives)

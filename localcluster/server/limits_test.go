@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -30,6 +31,7 @@ func outstanding(t *testing.T, addr string) int {
 // TestOutstanding: at most globalOutstandingLimit requests are pending, and one of each connection. Every request
 // is answered in order. The test also runs without the limit, where far more are pending.
 func TestOutstanding(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const limit, clients, each = 16, 4, 200
 	for name, bound := range map[string]int{"limited": limit, "as usual": 0} {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -31,6 +32,7 @@ func (e *ensemble) reader(i int, timeout int32) *wiretest.Client {
 // TestReadOnlyMode: a server without a quorum answers reads and refuses writes. It accepts no client that needs to
 // write, and disconnects its clients when there is a leader.
 func TestReadOnlyMode(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, func(_ int, cfg *server.Config) { cfg.ReadOnly = true })
 	global := e.connect(0)
@@ -95,6 +97,7 @@ func TestReadOnlyMode(t *testing.T) {
 // TestReadOnlyModeIsAskedFor: of two servers without a quorum, only the one with readonlymode.enabled opens
 // read-only sessions.
 func TestReadOnlyModeIsAskedFor(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, func(i int, cfg *server.Config) { cfg.ReadOnly = i == 1 })
 	e.connect(0)

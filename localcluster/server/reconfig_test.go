@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -70,6 +71,7 @@ func TestConfigAtStart(t *testing.T) {
 // TestReconfigChangesMembers: one server joins, one leaves, and one loses its vote. The reply is the new
 // configuration; all servers show it, and its watch fires.
 func TestReconfigChangesMembers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, mayReconfig)
 	c, w := e.connect(0), e.connect(1)
@@ -170,6 +172,7 @@ func TestLostVoteKeepsWrites(t *testing.T) {
 
 // TestReconfigRefused: invalid requests get the errors of Apache ZooKeeper, in its order.
 func TestReconfigRefused(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, mayReconfig)
 	c := e.connect(0)
@@ -227,6 +230,7 @@ func TestReconfigRefused(t *testing.T) {
 // TestReconfigInProgress: during a reconfig another one is refused, and the session of the waiting client does not
 // expire.
 func TestReconfigInProgress(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, mayReconfig)
 	c, other := e.connect(0), e.connect(1)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -34,6 +35,7 @@ func (e *ensemble) again(i int, c *wiretest.Client) *wiretest.Client {
 // the leader restarts; those of the stopped one connect to another server. No session ends, and no ephemeral znode
 // disappears.
 func TestRollingRestart(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, 10*tick)
 	var cs [3]*wiretest.Client
@@ -106,6 +108,7 @@ func TestTransferLeader(t *testing.T) {
 
 // TestJoinsBySnapshot: a new server gets a snapshot if the log does not have all entries any more.
 func TestJoinsBySnapshot(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startWith(t, 3, tick, mayReconfig)
 	c := e.connect(0)

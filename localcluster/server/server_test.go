@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -56,6 +57,7 @@ func TestNewConnectionSeesOlderWrites(t *testing.T) {
 
 // TestReadAsWriteEnds: a read that arrives at the moment when the write before it is answered gets its own reply.
 func TestReadAsWriteEnds(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 1, tick)
 	var wg sync.WaitGroup
@@ -166,6 +168,7 @@ func TestSetWatches(t *testing.T) {
 
 // TestWithoutQuorum: a server without a quorum disconnects its clients and answers words accordingly.
 func TestWithoutQuorum(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := startEnsemble(t, 3, tick)
 	c := wiretest.Connect(t, e.clients[0], lives)

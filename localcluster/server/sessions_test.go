@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
@@ -71,6 +72,7 @@ func TestLastZxidAheadIsRefused(t *testing.T) {
 // TestSilentSessionsExpire: the session of a silent client expires, with its ephemeral znodes. That of a client
 // that only pings does not. Both hold on every server.
 func TestSilentSessionsExpire(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const short = 3000 // milliseconds: enough to do what is done before the silence
 	e := startEnsemble(t, 3, tick)

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -64,6 +65,7 @@ func mustBeLike(t *testing.T, c *ops.Conn, tree backup.Tree) {
 }
 
 func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
+	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 1))
 	_, c := startFor(t, alice)
@@ -94,6 +96,7 @@ func TestPlanAfterAnApplyIsEmpty(t *testing.T) {
 
 // Each attempt ends like a killed program, at its second write.
 func TestApplyInterruptedAtEveryWriteReachesTheWantedState(t *testing.T) {
+	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(2, 0))
 	servers, c := startFor(t, alice)
 	randomTree(t, c, rng, 100)
@@ -223,6 +226,7 @@ func TestApplyKeepsWhatAnotherClientWritesMeanwhile(t *testing.T) {
 }
 
 func TestTwoAppliesOfTheSameTreeAtOnceSucceed(t *testing.T) {
+	testkind.Slow(t)
 	rng := rand.New(rand.NewPCG(3, 0))
 	servers, c := startFor(t, alice)
 	randomTree(t, c, rng, 200)
@@ -281,6 +285,7 @@ func TestAFolderThatIsEditedMeanwhileIsNotApplied(t *testing.T) {
 }
 
 func TestLongPathsAndACLsFitIntoTransactions(t *testing.T) {
+	testkind.Slow(t)
 	acl := "'world:anyone:cdrwa'"
 	for i := range 30 {
 		acl += fmt.Sprintf(", 'digest:user%d:RYbu6l5aZwqon8VWmkcGvezdzfc=:r'", i)

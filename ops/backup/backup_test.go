@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
@@ -125,6 +126,7 @@ func randomTree(t *testing.T, c *ops.Conn, rng *rand.Rand, n int) {
 }
 
 func TestImportAfterExportIsTheIdentity(t *testing.T) {
+	testkind.Slow(t)
 	seed := uint64(clustertest.EnvInt(t, "BACKUP_SEED", 1))
 	_, c := startFor(t, alice)
 	randomTree(t, c, rand.New(rand.NewPCG(seed, 0)), 400)
@@ -246,6 +248,7 @@ func importedWithin(t *testing.T, server string, file []byte, writes int, before
 // The importer is bob, whom no ACL in the file mentions. A client without an identity tries to read
 // the secrets at each write.
 func TestInterruptedImportContinuesAndShowsNoSecret(t *testing.T) {
+	testkind.Slow(t)
 	servers, c := startFor(t, alice)
 	create(t, c, "/s", "", c.Identities()...)
 	for i := range 300 {

@@ -22,6 +22,7 @@ func (f traceFunc) Write(line []byte) (int, error) { f(string(line)); return len
 // TestRoundTripWhileServersAreKilled kills all servers in the middle of an export, a deletion, an import and a
 // diff. BACKUP_ZNODES sets the size of the subtree.
 func TestRoundTripWhileServersAreKilled(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	zk, ctx := clustertest.New(t, clustertest.Size(3)), t.Context()
 	c := dial(t, zk.Servers(), alice)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -30,6 +31,7 @@ func rewrite(t *testing.T, n Node, format Format, maxValue int) (Node, error) {
 }
 
 func TestAnExportIsReadOrTooLarge(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const maxValue = 20_000
 	full := Node{Path: "/a", Data: bytes.Repeat([]byte(","), maxValue)}

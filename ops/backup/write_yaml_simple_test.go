@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
@@ -18,6 +19,7 @@ func compareWithLibrary(t *testing.T, r record) bool {
 }
 
 func TestSimpleYAMLIsThatOfTheLibrary(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
 	parts := []string{"null", "false", "True", "abc", "/", "{", "[", " ", ": ", " #", "---", "1", "\n", "é", " many words that make a long line"}

@@ -54,6 +54,7 @@ func TestDecodeRecognizesWhatIsCompressed(t *testing.T) {
 }
 
 func TestDecodeRefusesWhatWouldFillTheMemory(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	zeros := make([]byte, content.MaxDecoded+1)
 	for encoding, data := range map[string][]byte{"gzip": zipped(t, zeros), "snappy": snappy.Encode(nil, zeros)} {

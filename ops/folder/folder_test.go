@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/folder"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
 )
@@ -48,6 +49,7 @@ func read(t *testing.T, dir string) (all []folder.Znode, ignored []string, err e
 var names = []string{".value", ".git", "%", "%2E", "%25", "a b", "ü", "...", "a.b", "-", "\\", "~", "#x", "'", ".zooctl-acl", "a", "A!", "a!", "a-", "CON"}
 
 func TestReadingAWrittenFolderIsTheIdentity(t *testing.T) {
+	testkind.Slow(t)
 	names := names
 	if filetree.IgnoresCase(t.TempDir()) {
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "A!" })

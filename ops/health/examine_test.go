@@ -30,6 +30,7 @@ func forward(c net.Conn, address string) {
 // Two leaders make Examine look twice. A silent server uses up the time limit in the first look, and in the second
 // the others answer after a delay that only a new limit would outlast.
 func TestSecondLookGetsNoNewTimeLimit(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "it starts two ensembles")
 	t.Parallel()
 	const limit, delay = 6 * time.Second, 4 * time.Second
@@ -83,6 +84,7 @@ func TestFrozenLeaderIsToldFromItsFollowers(t *testing.T) {
 }
 
 func TestAloneAndAwaitJudgeOneServer(t *testing.T) {
+	testkind.Slow(t)
 	address := clustertest.First(clustertest.Start(t, 3))
 	var open atomic.Bool
 	door := mock(t, func(c net.Conn) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
@@ -59,6 +60,7 @@ const srvr = "Zookeeper version: 3.9.4-72, built on 2025-08-19 19:53 UTC\nLatenc
 
 // TestServersThatDoNotServe: each is named with its reason, and the others are seen all the same.
 func TestServersThatDoNotServe(t *testing.T) {
+	testkind.Slow(t)
 	good := clustertest.Start(t, 1)
 	secure := httptest.NewTLSServer(nil)
 	defer secure.Close()

@@ -21,6 +21,7 @@ import (
 // TestUndoWhileServersAreKilled undoes the deletion of a subtree and the change of another one while the leader is
 // killed again and again. In the last round another client writes to one of the znodes meanwhile.
 func TestUndoWhileServersAreKilled(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	seed := uint64(clustertest.EnvInt(t, "UNDO_SEED", 1))
 	rng := rand.New(rand.NewPCG(seed, 0))

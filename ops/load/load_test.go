@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/load"
@@ -127,6 +128,7 @@ func measures(ctx context.Context, c *ops.Conn) bool {
 
 // A busy server ends a session, and deletes its znodes, later than Close waits for it.
 func TestLeavesNothingWhenSessionsEndLate(t *testing.T) {
+	testkind.Slow(t)
 	server := clustertest.Start(t, 1)
 	conn := clustertest.Dial(t, server)
 	before := clustertest.Children(t, conn, "/")

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/mirror"
@@ -200,6 +201,7 @@ func TestNameThatNoFileSystemTakes(t *testing.T) {
 
 // TestMirrorOfADeepTree copies a chain of znodes, and lets it go.
 func TestMirrorOfADeepTree(t *testing.T) {
+	testkind.Slow(t)
 	k := start(t)
 	depth := clustertest.EnvInt(t, "MIRROR_DEPTH", 300)
 	p := "/m"

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -15,6 +16,7 @@ import (
 // TestWatchOfAReplacedEnsemble has the ensemble replaced by another one, which has seen fewer transactions:
 // the watch does not wait for ever until it has caught up.
 func TestWatchOfAReplacedEnsemble(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	var servers [2]string
 	var seen [2]int64

@@ -195,6 +195,7 @@ func mend(ctx context.Context, cluster *localcluster.Cluster) error {
 // version that was not told lies in a gap that was reported or before an event that says
 // so. WATCH_CHANGES and WATCH_SEED make it longer and another.
 func TestTailUnderChaos(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	t.Parallel()
 	usual := 2000

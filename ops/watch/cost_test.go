@@ -36,6 +36,7 @@ func liveBytes() int64 {
 
 // An event takes 272 bytes, and a znode of the mirror about 220.
 func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
+	testkind.Slow(t)
 	testkind.Embedded(t, "it measures the client")
 	testkind.SkipIfShort(t)
 	const znodes, least, most = 10_000, 100, 400
@@ -63,6 +64,7 @@ func TestInitialEventsTakeMemoryOnlyWhileTheCallerHasThem(t *testing.T) {
 // TestSubtreeTakesOneWatch watches 10,000 znodes: the server keeps one watch for them, which Apache
 // ZooKeeper 3.8 counts as two.
 func TestSubtreeTakesOneWatch(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const znodes = 10_000
 	servers := clustertest.Start(t, 3)

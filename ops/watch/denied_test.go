@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -39,6 +40,7 @@ func (s *subject) until(kind watch.Kind, path string) (e watch.Event, before []s
 // TestDeletedWhileUnreadable deletes znodes that the watcher may not read any more. The
 // servers send no event for them.
 func TestDeletedWhileUnreadable(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -64,6 +66,7 @@ func TestDeletedWhileUnreadable(t *testing.T) {
 
 // TestUnreadableAppearsAndOpens creates an unreadable subtree, and then makes it readable.
 func TestUnreadableAppearsAndOpens(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -91,6 +94,7 @@ func TestUnreadableAppearsAndOpens(t *testing.T) {
 // TestChangedWhileUnreadable changes a znode while it may not be read. When it may be read
 // again, the watcher tells its last state.
 func TestChangedWhileUnreadable(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()
@@ -107,6 +111,7 @@ func TestChangedWhileUnreadable(t *testing.T) {
 // TestBelowUnreadable takes away the permission to list a znode whose child is watched, too.
 // The child can be read as before, so it is not told as deleted.
 func TestBelowUnreadable(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()

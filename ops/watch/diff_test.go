@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -55,6 +56,7 @@ func TestConditions(t *testing.T) {
 }
 
 func TestDiffOfLongValuesShowsOnlyChangedLines(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, c := range []struct{ lines, distinct, changeEvery int }{
 		{1500, 1500, 1499}, {1500, 1, 1499}, {1500, 7, 100}, {50_000, 50_000, 10},

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -13,6 +14,7 @@ import (
 
 // TestWatchGoesOnFromAFile stops a watch in the middle of a burst, and goes on with a file.
 func TestWatchGoesOnFromAFile(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c, ctx := dial(t, servers), t.Context()

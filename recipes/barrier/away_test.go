@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -54,6 +55,7 @@ func TestProcessThatARoundHasSkippedWaitsForTheNext(t *testing.T) {
 
 // Earlier releases open a round without a record of the numbers that it skips.
 func TestProcessThatMayHaveBeenSkippedWithoutARecordDoesNotPass(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	c := clustertest.Dial(t, s)
@@ -131,6 +133,7 @@ func TestWaiterRemembersItsZnodeAcrossSessions(t *testing.T) {
 }
 
 func TestProcessesWithOneIDCountOnce(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	for path, enter := range map[string]func(ctx context.Context, c *ops.Conn, id string) error{
@@ -160,6 +163,7 @@ func TestProcessesWithOneIDCountOnce(t *testing.T) {
 }
 
 func TestMemberWithAnotherNIsRefused(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
 		c := clustertest.Dial(t, s)
@@ -178,6 +182,7 @@ func TestMemberWithAnotherNIsRefused(t *testing.T) {
 }
 
 func TestCrowdEntersADoubleBarrierNAtATime(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 1)
 	observer := clustertest.Dial(t, s)

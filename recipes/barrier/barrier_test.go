@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -112,6 +113,7 @@ func waiting(t *testing.T, c *ops.Conn, path string, n int) {
 var errGivenUp = errors.New("given up")
 
 func TestLostConnectionLetsNobodyPass(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
@@ -154,6 +156,7 @@ func TestProcessWithALostSessionIsNotCounted(t *testing.T) {
 }
 
 func TestProcessThatGaveUpIsNotCounted(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
 		c := clustertest.Dial(t, s)
@@ -174,6 +177,7 @@ func TestProcessThatGaveUpIsNotCounted(t *testing.T) {
 }
 
 func TestProcessAboveNWaitsForTheNextRound(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
 		a, b := enter(clustertest.Dial(t, s), 2), enter(clustertest.Dial(t, s), 2)
@@ -195,6 +199,7 @@ func TestProcessAboveNWaitsForTheNextRound(t *testing.T) {
 }
 
 func TestProcessPassesAlthoughTheOthersLeaveFirst(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, path string, enter func(*ops.Conn, int) *entrant) {
 		k := wiretest.NewProxy(t, clustertest.First(s))
@@ -254,6 +259,7 @@ func TestRemainsOfACrashedRoundLetNobodyIn(t *testing.T) {
 }
 
 func TestRoundsStayInStepWhileConnectionsBreak(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	each(t, func(t *testing.T, s, _ string, enter func(*ops.Conn, int) *entrant) {
 		const members, rounds = 4, 12

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
@@ -13,6 +14,7 @@ import (
 )
 
 func TestLatchOpensWithTheLastHit(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	c := clustertest.Dial(t, s)

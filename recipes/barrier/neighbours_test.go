@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -52,6 +53,7 @@ func TestMeetingNeedsNoPermissionInItsParent(t *testing.T) {
 
 // A member of an earlier release would take the withdrawal of a surplus member for a death.
 func TestAllEnterBesideAMemberOfAnEarlierRelease(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for name, op := range map[string]wire.Op{"seen by the opener": wire.OpGetData, "unseen by the opener": wire.OpMulti} {
 		t.Run(name, func(t *testing.T) {

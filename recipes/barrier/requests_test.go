@@ -5,6 +5,7 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -14,6 +15,7 @@ import (
 
 // The number of requests of one waiting process does not depend on the number of processes.
 func TestWaitingTakesFewRequests(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other := clustertest.Dial(t, s)

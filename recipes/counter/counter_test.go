@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -88,6 +89,7 @@ func TestTextIsNotReadAsInteger(t *testing.T) {
 }
 
 func TestNoChangeIsLostWhenTheVersionWraps(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	t.Run("past -1", func(t *testing.T) {
@@ -137,6 +139,7 @@ func TestNoChangeIsLostWhenTheVersionWraps(t *testing.T) {
 }
 
 func TestNextNumbersAreUniqueAndReplaceNoValue(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	var mu sync.Mutex
@@ -167,6 +170,7 @@ func TestNextNumbersAreUniqueAndReplaceNoValue(t *testing.T) {
 
 // The sum contains every confirmed addition, and some of those with an unknown outcome.
 func TestLostConnectionsAddNothingTwice(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	const adders, each = 4, 50

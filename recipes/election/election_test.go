@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -185,6 +186,7 @@ func TestLeaderSurvivesReconnects(t *testing.T) {
 // TestResignNowAsksFirst: the znode of a leader that listens is not deleted, however long its
 // work takes to end. That of a leader that does not listen is.
 func TestResignNowAsksFirst(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	looker := dial(t, servers)
@@ -242,6 +244,7 @@ func names(leaders iter.Seq2[*election.Leader, error]) iter.Seq2[string, error] 
 
 // TestEveryLeaderIsReported: every leader is reported once, whatever the other candidates do.
 func TestEveryLeaderIsReported(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	c := dial(t, servers)
@@ -270,6 +273,7 @@ func TestEveryLeaderIsReported(t *testing.T) {
 // TestFollowOutlivesSessions: the end of a session and the absence of all servers do not end Follow, and
 // people are told once of the latter.
 func TestFollowOutlivesSessions(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 1)
 	c := dial(t, servers)
@@ -338,6 +342,7 @@ func TestFollowOutlivesSessions(t *testing.T) {
 // others: it has the server catch up before it reads anything, and never names a leader of the
 // past.
 func TestFollowNamesNoFormerLeader(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const rounds = 5
 	cluster, servers := clustertest.Cluster(t, 3)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/watch"
@@ -166,6 +167,7 @@ func TestOnlyHealthyMembersAreInTheGroup(t *testing.T) {
 
 // TestChangesAreReportedAcrossSessions: all changes of a group are reported, though the session is lost again and again.
 func TestChangesAreReportedAcrossSessions(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := clustertest.Start(t, 3)
 	other := clustertest.Dial(t, s)

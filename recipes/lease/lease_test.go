@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -18,6 +19,7 @@ func TestMain(m *testing.M) { os.Exit(clustertest.Main(m)) }
 
 // TestLeasesEndWhenLost loses leases in every way that there is, side by side.
 func TestLeasesEndWhenLost(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	for _, way := range []struct {

@@ -157,6 +157,7 @@ var budgets = []leasetime.Budget{
 }
 
 func TestHealthyServersNeverEndALease(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, b := range budgets {
 		eachSeed(t, b, 12, func(seed uint64, _ *simulated, l *Lease) {
@@ -169,6 +170,7 @@ func TestHealthyServersNeverEndALease(t *testing.T) {
 }
 
 func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	b := leasetime.Budget{Timeout: leasetime.DefaultTimeout}
 	eachSeed(t, b, 90, func(seed uint64, s *simulated, l *Lease) {
@@ -182,6 +184,7 @@ func TestDefaultsSurviveAStallAndAChangeOfServer(t *testing.T) {
 }
 
 func TestLeaseEndsBeforeItsSessionCanExpire(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, b := range budgets {
 		eachSeed(t, b, 12, func(seed uint64, s *simulated, l *Lease) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -67,6 +68,7 @@ func allDone(t testing.TB, ids []string, ended map[string]pool.Result, log strin
 
 // The other workers get the tasks of the killed one as soon as its session has ended.
 func TestEveryTaskIsDoneAlthoughAWorkerIsKilled(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers, log := clustertest.Start(t, 3), filepath.Join(t.TempDir(), "log")
 	c := dial(t, servers)
@@ -127,6 +129,7 @@ func soon(t testing.TB, at <-chan time.Time) time.Time {
 // TestEveryTaskIsDoneWhileWorkersAndServersFail kills, pauses and isolates workers, the dispatcher
 // and servers while ten workers run POOL_TASKS tasks. POOL_SEED decides about the faults.
 func TestEveryTaskIsDoneWhileWorkersAndServersFail(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	count, seed := clustertest.EnvInt(t, "POOL_TASKS", 150), clustertest.EnvInt(t, "POOL_SEED", 1)
 	cluster, servers := clustertest.Cluster(t, 3)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
@@ -21,6 +22,7 @@ func numbered(prefix string, n, tries int) []pool.Task {
 }
 
 func TestBrokenWorkerKillsNoTaskAndBacksOffUntilItSucceeds(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 1)
 	c := dial(t, servers)

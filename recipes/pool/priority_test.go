@@ -6,11 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
 
 func TestUrgentTaskIsTheNextToStart(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
 		workers []string

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
@@ -51,6 +52,7 @@ func TestReviveBringsBackDependents(t *testing.T) {
 }
 
 func TestReviveWhileDependentsAreDying(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	e := clustertest.New(t)
 	c := e.Connect()

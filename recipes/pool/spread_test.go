@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
@@ -50,6 +51,7 @@ func (g *gate) work(t testing.TB, servers, name string, slots int) *localWorker 
 
 // All tasks take the same time: a round ends when every slot has run one.
 func TestWorkersGetEqualShares(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const workers, slots, rounds = 5, 2, 15
 	servers := clustertest.Start(t, 3)

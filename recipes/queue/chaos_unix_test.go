@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
@@ -23,6 +24,7 @@ import (
 // without a confirmation is gone only if its consumer could not know the outcome.
 // QUEUE_ITEMS=10000 takes longer.
 func TestNoItemIsLostWhenConsumersAndServersFail(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	cluster, servers := clustertest.Cluster(t, 3)
 	n, seed := clustertest.EnvInt(t, "QUEUE_ITEMS", 60), clustertest.EnvInt(t, "QUEUE_SEED", 1)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
@@ -54,6 +55,7 @@ func TestManyItemsAreTakenInFewTransactions(t *testing.T) {
 
 // Batches save the most where a transaction takes long, so only the reader's time may keep them small.
 func TestSlowServerDoesNotKeepBatchesSmall(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	server := clustertest.First(servers(t))
 	const n = 63 // six batches, each twice as large as the last
@@ -101,6 +103,7 @@ func TestItemsThatWereNotDeliveredStayInTheQueue(t *testing.T) {
 
 // A batch that takes too long is cut short, so that others can take the rest of it.
 func TestSlowReaderGetsTheItemsInTheirOrder(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	q := open(t, c, queue.Kazoo)
@@ -138,6 +141,7 @@ func TestSlowReaderGetsTheItemsInTheirOrder(t *testing.T) {
 }
 
 func TestConsumersThatTakeBatchesShareNoItem(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	s := servers(t)
 	push(t, open(t, dial(t, s), queue.Kazoo), queue.PushOptions{}, numbered(600)...)

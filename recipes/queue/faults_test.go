@@ -70,6 +70,7 @@ func TestConsumerWithoutSessionCannotFinishItsItem(t *testing.T) {
 }
 
 func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {
 		t.Skip("no commands here")
@@ -125,6 +126,7 @@ func TestWorkersContinueAfterAnOutageThatEndsTheirSession(t *testing.T) {
 }
 
 func TestItemKeepsItsNameWhenItIsTriedAgain(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	q := open(t, dial(t, servers(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{}, "x")
@@ -309,6 +311,7 @@ func TestConsumerBehindAKilledOneGetsTheNextItem(t *testing.T) {
 
 // The runner can end a command for a session that then recovers: with SuspendTerm, or if the worker was stalled.
 func TestItemIsGivenBackIfItsCommandWasEndedForASessionThatSurvives(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SlowOnApache(t)
 	if !runner.Supported() {
 		t.Skip("no commands here")

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -53,6 +54,7 @@ func startWorkers(t *testing.T, servers string, tries int, scripts ...string) *a
 }
 
 func TestBrokenWorkerBuriesNoItemAndBacksOff(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := servers(t)
 	c := dial(t, servers)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -70,6 +71,7 @@ func TestMarksOfADeletedQueueMakeNoLines(t *testing.T) {
 }
 
 func TestMarksDoNotPileUpWithOtherConsumers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	q := open(t, c, queue.Kazoo)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -85,6 +86,7 @@ func TestDelayedItemIsTakenAfterItsDelay(t *testing.T) {
 }
 
 func TestManyDelaysEndTogether(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	q := open(t, dial(t, servers(t)), queue.Kazoo)
 	push(t, q, queue.PushOptions{Delay: time.Millisecond}, numbered(150)...)
@@ -125,6 +127,7 @@ func TestItemWithoutItsClaimCannotBeFinished(t *testing.T) {
 }
 
 func TestIDIsPushedOnceEvenIfItsItemIsDone(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	q := open(t, c, queue.Kazoo)
@@ -143,6 +146,7 @@ func TestIDIsPushedOnceEvenIfItsItemIsDone(t *testing.T) {
 }
 
 func TestLargeItemsAndLongQueuesMustBeForced(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	q := open(t, c, queue.Kazoo)
@@ -169,6 +173,7 @@ func TestLargeItemsAndLongQueuesMustBeForced(t *testing.T) {
 }
 
 func TestEveryLayoutKeepsTheBytesOfItems(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	for _, name := range queue.Layouts() {
@@ -241,6 +246,7 @@ func TestItemsThatShareAZnodeAreTakenOneByOne(t *testing.T) {
 
 // The list of names is longer than the requests that servers accept, which breaks other clients.
 func TestQueueWithALongListOfNamesWorks(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	q := open(t, c, queue.Kazoo)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -14,6 +15,7 @@ import (
 )
 
 func TestStopDuringAClaimCostsNoTry(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for name, consume := range map[string]func(context.Context, *queue.Queue) error{
 		"worker": func(ctx context.Context, q *queue.Queue) error {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/queue"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -30,6 +31,7 @@ func work(t *testing.T, q *queue.Queue, o queue.WorkOptions, argv ...string) str
 }
 
 func TestLinesStayLinesInEveryLayout(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	c := dial(t, servers(t))
 	for _, layout := range queue.Layouts() {

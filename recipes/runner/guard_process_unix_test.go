@@ -9,11 +9,13 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // TestScriptOfAKilledProgramStartsNoFurtherStep: the script gets one SIGTERM, and has it before its step ends.
 func TestScriptOfAKilledProgramStartsNoFurtherStep(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for round := range 5 {
 		t.Run(strconv.Itoa(round), func(t *testing.T) {

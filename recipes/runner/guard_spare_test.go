@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
@@ -36,6 +37,7 @@ func prepareGuard(fate string) {
 }
 
 func TestSessionHasAGuardWhateverHappensToThePreparedOne(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, fate := range []string{"used", "stopped", "killed"} {
 		t.Run(fate, func(t *testing.T) {

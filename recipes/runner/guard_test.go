@@ -147,6 +147,7 @@ const leaves = `exec 3>&1; setsid sh -c 'echo $$ >&3; exec sleep 1000' & `
 // TestStoppedProgramDoesNotOutliveTheLease: a command does not outlive its lease because the program that runs it is
 // stopped.
 func TestStoppedProgramDoesNotOutliveTheLease(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	h := hold(t, `echo $$; sleep 1000 & echo $!; wait`, asShort+"=1")
 	pids := h.pids(t, 2)
@@ -187,6 +188,7 @@ func TestDaemonsEndWithACommandThatIsToldTo(t *testing.T) {
 // TestNothingOutlivesAKilledProgram: of a program that is killed with SIGKILL nothing stays: not the group of its
 // command, not what has left the group, not the session.
 func TestNothingOutlivesAKilledProgram(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for name, script := range map[string]string{
 		"group":        `echo $$; sleep 1000 & echo $!; wait`,

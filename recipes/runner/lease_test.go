@@ -10,12 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
 // TestCommandEndsBeforeItsLease: a command that ends when it is told so has its grace, one that
 // does not is gone before another client can have the lock.
 func TestCommandEndsBeforeItsLease(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	t.Run("obeys", func(t *testing.T) {
 		l := &pledge{lost: make(chan struct{}), err: errTest}

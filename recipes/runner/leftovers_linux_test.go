@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -35,6 +36,7 @@ func TestDaemonsLeaveTheirGroup(t *testing.T) {
 // TestDaemonsAndLeftovers: what becomes of a daemon and of a process that stays in the group, and whether
 // the user is told.
 func TestDaemonsAndLeftovers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	type fate struct{ daemonLives, otherLives, daemonNamed, warned bool }
 	for survivors, want := range map[runner.Survivors]fate{
@@ -73,6 +75,7 @@ func (k *child) pid() int {
 
 // TestDaemonsAreNamedWhileTheyCallExec: setsid does that when this command ends.
 func TestDaemonsAreNamedWhileTheyCallExec(t *testing.T) {
+	testkind.Slow(t)
 	for range 20 {
 		messages := ""
 		k := start(t, t.Context(), `setsid sleep 1000 >&- 2>&- & echo $!`, runner.Command{OnMessage: func(line string) { messages += line }}, nil)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/lease"
@@ -24,6 +25,7 @@ import (
 
 // TestSlots: the jobs of a worker share one guard, and are kept apart as if each had its own.
 func TestSlots(t *testing.T) {
+	testkind.Slow(t)
 	servers := clustertest.Start(t, 1)
 	for name, test := range map[string]func(*testing.T, runner.Lease){
 		"each costs one thread":                 slotsCostOneThread,

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/shard"
 )
 
@@ -20,6 +21,7 @@ func names(prefix string, n int) []string {
 // Every key has an owner, no member has more than its maximum, and few keys move when a member
 // leaves.
 func TestDivisionIsEvenAndStable(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, size := range []struct{ keys, members int }{{1, 3}, {7, 3}, {12, 4}, {100, 7}, {1000, 10}} {
 		keys, members := names("key-", size.keys), names("host", size.members)
@@ -59,6 +61,7 @@ func TestDivisionIsEvenAndStable(t *testing.T) {
 }
 
 func TestNoMemberIsWithoutKeysWhileAnotherHasTwo(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for keys := 1; keys <= 40; keys++ {
 		for n := 1; n <= 20; n++ {

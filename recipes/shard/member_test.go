@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/shard"
@@ -64,6 +65,7 @@ func (l *ledger) fences() map[string]int64 {
 
 // While keys move, no key is looked after by two members.
 func TestKeysMoveWhenMembersJoinAndLeave(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	servers := clustertest.Start(t, 3)
 	keys := append(names("k", 28), "a/b", ".")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -231,6 +232,7 @@ func TestPSS(t *testing.T) {
 // TestLoadCounts runs a real load on real servers: what was counted is what the
 // servers have.
 func TestLoadCounts(t *testing.T) {
+	testkind.Slow(t)
 	servers := strings.Split(clustertest.Start(t, 3), ",")
 	ctx, cancel := context.WithTimeout(context.Background(), ensembleTimeout)
 	defer cancel()

@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
 // TestAttacks lets every kind of bad connection loose on a real server, which must serve
 // an orderly client meanwhile.
 func TestAttacks(t *testing.T) {
+	testkind.Slow(t)
 	server := clustertest.Start(t, 1)
 	c, err := connect(t.Context(), server)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
@@ -29,6 +30,7 @@ func TestLockTable(t *testing.T) {
 
 // TestLocks measures the library on real servers, and a command that has no lock.
 func TestLocks(t *testing.T) {
+	testkind.Slow(t)
 	e := &ensemble{Status: localcluster.Status{Servers: strings.Split(clustertest.Start(t, 3), ",")}}
 	s := &trial{ensemble: e, path: "/l", consumers: 2, duration: 50 * time.Millisecond}
 	got, err := s.lockOurs(t.Context())

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -12,6 +13,7 @@ import (
 // TestDifferencesAreFoundAndCutDown compares an ensemble that skips ACL checks with a normal one. The
 // difference is found and minimized, and equal ensembles show none.
 func TestDifferencesAreFoundAndCutDown(t *testing.T) {
+	testkind.Slow(t)
 	strict := embedded(t, "strict", func(*server.Config) {})
 	lax := embedded(t, "lax", func(cfg *server.Config) { cfg.SkipACL = true })
 	like := embedded(t, "like", func(*server.Config) {})

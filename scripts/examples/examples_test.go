@@ -165,6 +165,7 @@ func (p *place) exitCode(name string, args ...string) (string, int) {
 
 // TestNightlyJobRunsOnce: of four machines one does the job. If it fails there, the next one does it.
 func TestNightlyJobRunsOnce(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	p.env = append(p.env, "PING=echo ping >> pings")
 	p.script("report", `echo run >> runs; mkdir first 2> /dev/null && exit 1; echo done >> done`)
@@ -196,6 +197,7 @@ func TestNightlyJobThatFailsRaisesAnAlert(t *testing.T) {
 }
 
 func TestServicesRestartTwoAtATime(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	p.script("restart", `touch "down.$ID"; ls down.* | wc -l >> together; echo once >> restarts`)
 	p.script("healthy", `[ "$(grep -c once restarts)" -ge 2 ] && rm "down.$ID"`) // the first waits for the second
@@ -210,6 +212,7 @@ func TestServicesRestartTwoAtATime(t *testing.T) {
 }
 
 func TestRolloutStopsAtAFailureUntilItsGateIsCleared(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	p.env = append(p.env, "PAUSE=0")
 	restart := func(id, how, healthy string, env ...string) int {
@@ -233,6 +236,7 @@ func TestRolloutStopsAtAFailureUntilItsGateIsCleared(t *testing.T) {
 }
 
 func TestMachinesCountWordsTogether(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	texts := filepath.Join(p.dir, "texts")
 	if err := os.Mkdir(texts, 0o700); err != nil {
@@ -258,6 +262,7 @@ func TestMachinesCountWordsTogether(t *testing.T) {
 }
 
 func TestDeadTaskEndsEveryMachineOfAMapReduce(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	texts := t.TempDir()
 	if err := os.Symlink("nowhere", texts+"/gone"); err != nil {
@@ -270,6 +275,7 @@ func TestDeadTaskEndsEveryMachineOfAMapReduce(t *testing.T) {
 
 // TestTasksOutliveKilledWorkers: whichever worker is killed, the tasks are done, and none by two at a time.
 func TestTasksOutliveKilledWorkers(t *testing.T) {
+	testkind.Slow(t)
 	p := newPlace(t)
 	testkind.Linux(t, "the program flock")
 	p.script("task", `exec 9> "lock.$ZOOCTL_TASK"; flock -n 9 || echo "$ZOOCTL_TASK" >> together; sleep 0.1; cat`)

@@ -10,6 +10,7 @@ import (
 )
 
 func TestZooKeeperRestartsWithTheLeaderLastAndStopsAtAFailure(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	p := newPlace(t)
 	p.env = append(p.env, "XDG_STATE_HOME="+t.TempDir())

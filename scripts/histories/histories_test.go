@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
@@ -33,6 +34,7 @@ const patience = 2 * time.Minute
 // TestHistories records histories under everything that a nemesis knows, and checks
 // them.
 func TestHistories(t *testing.T) {
+	testkind.Slow(t)
 	length := time.Duration(clustertest.EnvInt(t, "HISTORY_SECONDS", 4)) * time.Second
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size, " servers"), func(t *testing.T) {
@@ -48,6 +50,7 @@ func TestHistories(t *testing.T) {
 // TestKilledServersLoseNoWrite kills one, some and all servers at random moments under load, so many times:
 // no acknowledged write is lost, and every server comes back.
 func TestKilledServersLoseNoWrite(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	kills := clustertest.EnvInt(t, "HISTORY_KILLS", 4)
 	s := newStage(t, 3, killMix(3))

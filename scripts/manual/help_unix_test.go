@@ -23,6 +23,7 @@ import (
 // TestHelpExamples runs the examples of each page of help in bash, on an ensemble of its own. They must succeed
 // in the order of the page, unless testdata/help_pages.txtar says what else they need or do.
 func TestHelpExamples(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/help_pages.txtar")
@@ -60,6 +61,7 @@ func TestHelpExamples(t *testing.T) {
 }
 
 func TestWhatMakesAnExampleUntrue(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	for _, c := range []struct{ example, script, want string }{

@@ -19,6 +19,7 @@ var update = flag.Bool("update", false, "write the real output into the transcri
 func TestMain(m *testing.M) { os.Exit(transcript.Main(m)) }
 
 func TestTranscripts(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	files, _ := filepath.Glob("../../docs/*.md")

@@ -28,6 +28,7 @@ func TestWrongOutputIsFoundAndCorrected(t *testing.T) {
 }
 
 func TestWhatMakesATranscriptUntrue(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	sandbox := transcript.NewSandbox(t)

@@ -47,6 +47,7 @@ var withTools = []peer{
 
 // TestGoPeer needs Go alone: Apache's side of it is in testdata.
 func TestGoPeer(t *testing.T) {
+	testkind.Slow(t)
 	gozk.hold(t, start(t, localcluster.Spec{Size: 3}))
 }
 

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"testing"
 
@@ -14,9 +13,6 @@ import (
 )
 
 var update = flag.Bool("update", false, "rewrite generated text and the expected output of scripts")
-
-// slowMarker is the comment line that puts a script in the slow test tier.
-var slowMarker = regexp.MustCompile(`(?m)^# tier: slow$`)
 
 // Scripts runs the scripts in the package's testdata/script that belong to the selected test tiers. With
 // ZOOCTL_TEST_VIA=shell, each zooctl command is sent through zooctl's shell, where it must behave the same.
@@ -27,7 +23,7 @@ func Scripts(t *testing.T) {
 		t.Fatal(scripts, err)
 	}
 	scripts = slices.DeleteFunc(scripts, func(file string) bool {
-		if IsSlowScript(t, file) {
+		if testkind.IsSlowScript(t, file) {
 			return !testkind.RunsSlowTier()
 		}
 		return !testkind.RunsFastTier()
@@ -38,14 +34,4 @@ func Scripts(t *testing.T) {
 	ensemble := scripttest.Start(t)
 	mode := cmp.Or(os.Getenv("ZOOCTL_TEST_VIA"), "cli")
 	t.Run(mode, func(t *testing.T) { ensemble.Run(t, mode, *update, scripts) })
-}
-
-// IsSlowScript reports whether a script is in the slow test tier.
-func IsSlowScript(t *testing.T, file string) bool {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return slowMarker.Match(text)
 }

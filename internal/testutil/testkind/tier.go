@@ -3,6 +3,7 @@ package testkind
 import (
 	"flag"
 	"os"
+	"regexp"
 	"testing"
 )
 
@@ -15,6 +16,19 @@ func Slow(t testing.TB) {
 	if !RunsSlowTier() {
 		t.Skip("slow: 'make test-all' runs it")
 	}
+}
+
+// slowMarker is the comment line that puts a script in the slow test tier.
+var slowMarker = regexp.MustCompile(`(?m)^# tier: slow$`)
+
+// IsSlowScript reports whether a script is in the slow test tier.
+func IsSlowScript(t *testing.T, file string) bool {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slowMarker.Match(text)
 }
 
 // RunsFastTier reports whether this run includes the fast tier.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
@@ -133,6 +134,7 @@ func TestOneWayPartition(t *testing.T) {
 // TestLostProposalIsTold: if a link drops a proposal and soon works again, the proposer learns of the loss,
 // although neither leader nor term has changed.
 func TestLostProposalIsTold(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	// Ticks are so long that no election starts.
 	for name, where := range map[string]int{"at the sender": 0, "at the receiver": 1} {

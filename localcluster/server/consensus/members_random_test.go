@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 )
 
@@ -27,6 +28,7 @@ type chaos struct {
 // TestRandomMembers changes the members while nodes are killed, restarted and cut off. In the end all members have
 // every entry that any node has applied, and no term has had two leaders.
 func TestRandomMembers(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	seeds := []uint64{1, 2, 3}
 	if s := os.Getenv("ZOOCTL_TEST_SEED"); s != "" {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -76,6 +77,7 @@ func (g *group) leads(ids ...int) int {
 
 // TestJoiningServerTakesOverASnapshotAndVotes: a new node receives a snapshot and then has a vote.
 func TestJoiningServerTakesOverASnapshotAndVotes(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
 	lead := g.leader()

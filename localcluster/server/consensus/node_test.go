@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus"
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
@@ -90,6 +91,7 @@ func TestAppliedEntriesOutliveTheLeader(t *testing.T) {
 }
 
 func TestRestartOfAll(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	for _, size := range []int{1, 3} {
 		g := newGroup(t, size, func(c *consensus.Config) { c.SnapshotCount = 50 })
@@ -115,6 +117,7 @@ func TestRestartOfAll(t *testing.T) {
 
 // TestLaggingFollower: a follower that needs entries which are not in the log any more gets a snapshot.
 func TestLaggingFollower(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10; c.SnapshotCount = 1000 })
 	lead := g.leader()
@@ -139,6 +142,7 @@ func TestLaggingFollower(t *testing.T) {
 // TestIdleLogShrinks: the log in memory shrinks when no entries are added. A follower that missed only the last
 // ones still gets them from the log.
 func TestIdleLogShrinks(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	from := g.leader()
@@ -158,6 +162,7 @@ func TestIdleLogShrinks(t *testing.T) {
 
 // TestSnapshotsCostWithTheLog: the size of all snapshots together is at most a few times that of the log.
 func TestSnapshotsCostWithTheLog(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	const limit, size, count = 16 << 10, 4 << 10, 500
 	g := newGroup(t, 1, func(c *consensus.Config) { c.SnapshotBytes = limit })
@@ -174,6 +179,7 @@ func TestSnapshotsCostWithTheLog(t *testing.T) {
 
 // TestSnapshotThatCouldNotBeSentIsSentLater: a restarted follower may reach its leader before the leader reaches it.
 func TestSnapshotThatCouldNotBeSentIsSentLater(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, func(c *consensus.Config) { c.KeepBytes = 1 << 10 })
 	items := 0
@@ -380,6 +386,7 @@ func TestFormatBeforeIsTakenOver(t *testing.T) {
 // TestPeersWithoutTheSecretAreShutOut: a peer without the secret, or with another protocol, is refused, and the
 // ensemble goes on.
 func TestPeersWithoutTheSecretAreShutOut(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	g := newGroup(t, 3, nil)
 	lead := g.leader()

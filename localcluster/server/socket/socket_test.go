@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/iotest"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // pair returns the two ends of a connection.
@@ -30,6 +32,7 @@ func pair(t *testing.T) (a, b net.Conn) {
 }
 
 func TestReaderReadsWhatWasSentToTheEnd(t *testing.T) {
+	testkind.Slow(t)
 	a, b := pair(t)
 	want := make([]byte, 1<<20) // more than a socket holds
 	for i := range want {

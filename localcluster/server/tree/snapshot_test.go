@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/tree"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -96,6 +97,7 @@ func script(seed uint64, n int) []tree.Txn {
 // TestSameInputSameOutput applies one script to two trees, takes snapshots on the
 // way while more is being applied, and finds each to be the tree of its moment.
 func TestSameInputSameOutput(t *testing.T) {
+	testkind.Slow(t)
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))

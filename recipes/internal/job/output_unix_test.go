@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -46,6 +47,7 @@ func TestOutputOfTriesInARow(t *testing.T) {
 }
 
 func TestLongOutputIsNotKeptInMemory(t *testing.T) { // not in parallel: it measures the heap
+	testkind.Slow(t)
 	const size = 32 << 20
 	for _, streams := range []runner.Streams{{Group: true}, {LineBuffer: true}} {
 		var heap runtime.MemStats
@@ -77,6 +79,7 @@ func TestLostOutputIsAFaultOfTheWorker(t *testing.T) {
 }
 
 func TestStalledReaderDoesNotKeepACancelledTry(t *testing.T) {
+	testkind.Slow(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

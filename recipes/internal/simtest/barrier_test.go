@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/barrier"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 func TestMeetingLetsExactlyNPass(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
 		arrived, passed, unsure := 0, 0, 0
@@ -46,6 +48,7 @@ func TestMeetingLetsExactlyNPass(t *testing.T) {
 }
 
 func TestDoubleBarrierAdmitsNAtATime(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n, total := w.Between(2, 3), w.Between(3, 7)
 		spread := []time.Duration{time.Millisecond, time.Second, sim.FaultTime}[w.Rand.IntN(3)]
@@ -115,6 +118,7 @@ func awaitWatcher(ctx context.Context, p *sim.Process) {
 }
 
 func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(barrier.Close(ctx, w.Operator, "/gate"))
 		opened := false
@@ -137,6 +141,7 @@ func TestGateWaiterLearnsOfEveryOpening(t *testing.T) {
 }
 
 func TestLatchOpensAfterNHitsAndLeavesNoWaiter(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n, begun, removed := w.Between(1, 3), 0, false
 		_, err := barrier.MakeLatch(ctx, w.Operator, "/latch", n)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/counter"
@@ -32,6 +33,7 @@ func lockAround(w *sim.World, path string) string {
 }
 
 func TestCounterHasEveryAdditionOnce(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		lock := lockAround(w, "/total")
 		var sure, unknown int64 // each addition has two bits of its own, so one that is applied twice shows
@@ -65,6 +67,7 @@ func TestCounterHasEveryAdditionOnce(t *testing.T) {
 }
 
 func TestNoNumberIsGivenTwice(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		lock, given := lockAround(w, "/build"), map[uint32]string{}
 		for i := range w.Between(2, 4) {

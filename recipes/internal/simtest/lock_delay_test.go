@@ -7,12 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 func TestLockDelayFollowsEveryLostHolder(t *testing.T) {
+	testkind.Slow(t)
 	const delay = time.Second
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		unfinished := map[string]string{} // by path: the last holder, unless it has finished its work

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/election"
@@ -67,6 +68,7 @@ func somePaths(p *sim.Process) []string {
 }
 
 func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		working := map[string]holders{"/l/a": {}, "/l/b": {}}
 		fences := map[string]int64{}
@@ -119,6 +121,7 @@ func TestLockHasOneHolderAndGrowingFences(t *testing.T) {
 }
 
 func TestElectionNamesTheLeaderThatWorks(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		leaders := holders{}
 		for i := range w.Between(2, 4) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/group"
@@ -15,6 +16,7 @@ import (
 )
 
 func TestGroupListsEveryMemberAgain(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		n := w.Between(1, 3)
 		for i := range n {
@@ -37,6 +39,7 @@ func TestGroupListsEveryMemberAgain(t *testing.T) {
 }
 
 func TestShardsHaveOneMemberEachAndIgnoreARefusedOne(t *testing.T) {
+	testkind.Slow(t)
 	keys := []string{"a", "b", "c"}
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		working, starts := map[string]holders{"a": {}, "b": {}, "c": {}}, 0

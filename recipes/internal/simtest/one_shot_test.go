@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
@@ -26,6 +27,7 @@ func disposable(ctx context.Context) context.Context {
 }
 
 func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{}, "a", "b", "c", "d", "e", "f"))
@@ -71,6 +73,7 @@ func TestPopDeletesItsOwnItemOrSaysSo(t *testing.T) {
 }
 
 func TestPushThatOutlivesItsSessionAddsOneItemOrSaysSo(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.Must(l.push(ctx, w.Operator, queue.PushOptions{ID: "first"}, "first"))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/pool"
@@ -51,6 +52,7 @@ func awaitResult(ctx context.Context, w *sim.World, id, output string) {
 }
 
 func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
 		w.MayDeny("/p/waiting", "/p/tasks", "/p/done", "/p/given", "/p/leader")
@@ -92,6 +94,7 @@ func TestPoolRunsExactlyTheSubmittedTasks(t *testing.T) {
 }
 
 func TestPoolLosesNoTaskThatYieldsToAnUrgentOne(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
 		for i := range w.Between(1, 3) {
@@ -113,6 +116,7 @@ func TestPoolLosesNoTaskThatYieldsToAnUrgentOne(t *testing.T) {
 }
 
 func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		var initErr error
 		w.Client("init", w.Duration(10*time.Millisecond), func(ctx context.Context, p *sim.Process) {
@@ -134,6 +138,7 @@ func TestPoolKeepsTheSettingsOfInit(t *testing.T) {
 }
 
 func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
 		processes := []*sim.Process{
@@ -157,6 +162,7 @@ func TestPoolTellsANewTaskFromAnOldOneOfItsName(t *testing.T) {
 }
 
 func TestPoolOutlivesADeletedPayload(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		w.Must(pool.Init(ctx, w.Operator, "/p", manyTries))
 		first := pool.Task{ID: "first", Payload: []byte([]string{"bad", "good"}[w.Rand.IntN(2)])}
@@ -176,6 +182,7 @@ func TestPoolOutlivesADeletedPayload(t *testing.T) {
 }
 
 func TestPoolWaiterNeverMissesADeadTask(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		submit(ctx, w, pool.Task{ID: "job"})
 		waiter := w.Client("waiter", 0, func(ctx context.Context, p *sim.Process) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -99,6 +100,7 @@ func (l *ledger) awaitDelivery() {
 }
 
 func TestQueueDeliversEveryItem(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.MayDeny("/q/entries", "/q/taken", "/q/delayed", "/q/idle", "/q/lines", "/q/pushing")
@@ -126,6 +128,7 @@ func TestQueueDeliversEveryItem(t *testing.T) {
 }
 
 func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.Client("pusher", 0, func(ctx context.Context, p *sim.Process) {
@@ -145,6 +148,7 @@ func TestQueueKeepsTheOrderOfAPush(t *testing.T) {
 }
 
 func TestQueueLosesNoItemAfterAPurge(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		l := newLedger(w)
 		w.Must(newLedger(w).push(ctx, w.Operator, queue.PushOptions{}, "old0", "old1"))

@@ -8,12 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	sim "github.com/zooctl/zooctl/recipes/internal/simtest"
 )
 
 func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(_ context.Context, w *sim.World) {
 		permits, working := w.Between(1, 3), holders{}
 		for i := range permits + w.Between(1, 3) {
@@ -41,6 +43,7 @@ func TestSemaphoreHasNoMoreHoldersThanPermits(t *testing.T) {
 }
 
 func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		for _, id := range []string{"a", "b"} {
 			_, err := recipes.TakePermit(ctx, w.Operator, "/s", id, 2, recipes.LockOptions{})
@@ -70,6 +73,7 @@ func TestSemaphoreKeepsTheLatestNumberOfPermits(t *testing.T) {
 }
 
 func TestTakenPermitIsHeldExactlyIfTakeSaysSo(t *testing.T) {
+	testkind.Slow(t)
 	sim.Run(t, func(ctx context.Context, w *sim.World) {
 		permits, answers := w.Between(1, 3), map[string]error{}
 		for i := range permits + 1 {

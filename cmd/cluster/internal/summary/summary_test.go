@@ -120,6 +120,7 @@ func TestHerdIsOneChangeThatWakesManySessions(t *testing.T) {
 }
 
 func TestMemoryDoesNotGrowWithPathsOrOperations(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	heap := func() int64 {
 		var m runtime.MemStats

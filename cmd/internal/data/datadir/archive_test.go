@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 func TestArchivesAreReadLikeTheirFolders(t *testing.T) {
@@ -35,6 +37,7 @@ func tarOf(t testing.TB, headers ...tar.Header) []byte {
 }
 
 func TestBadArchivesAreRefused(t *testing.T) {
+	testkind.Slow(t)
 	dir := copyOf(t, "3.9")
 	runScript(t, dir, "tar -cf all.tar data && gzip < all.tar > all.tgz")
 	plain, zipped := []byte(readFile(t, dir, "all.tar")), []byte(readFile(t, dir, "all.tgz"))

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 // injury damages a copy of the sample of 3.9, and says what the worst finding is then.
@@ -100,6 +102,7 @@ func injuries() []injury {
 func (v victim) logWith(zxid int64) int { return len(v.logs) - len(v.logsAfter(zxid)) }
 
 func TestCheckNamesEachDamage(t *testing.T) {
+	testkind.Slow(t)
 	for _, in := range injuries() {
 		t.Run(in.name, func(t *testing.T) {
 			dir := copyOf(t, "3.9")

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
@@ -120,6 +121,7 @@ func TestTreesEqualTheLiveExports(t *testing.T) {
 
 // TestEverySnapshotLeadsToTheSameTrees compares each zxid, from the snapshot that Load chooses and from none.
 func TestEverySnapshotLeadsToTheSameTrees(t *testing.T) {
+	testkind.Slow(t)
 	for _, s := range samples() {
 		d := open(t, filepath.Join(samplesDir, s.version))
 		onlyLogs := *d
@@ -195,6 +197,7 @@ func TestUnknownPointsAreRefused(t *testing.T) {
 // TestNoMissingLogGoesUnnoticed removes each log but the last, with the snapshots that would replace it. The
 // last log of an epoch leaves no gap in the zxids.
 func TestNoMissingLogGoesUnnoticed(t *testing.T) {
+	testkind.Slow(t)
 	for _, s := range samples() {
 		for i := range len(open(t, filepath.Join(samplesDir, s.version)).logs) - 1 {
 			dir := copyOf(t, s.version)

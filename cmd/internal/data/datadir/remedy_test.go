@@ -105,6 +105,7 @@ func (m mishap) happenAndRepair(t *testing.T, dir string) {
 }
 
 func TestRemediesLoseNothing(t *testing.T) {
+	testkind.Slow(t)
 	for _, m := range mishaps() {
 		t.Run(m.name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "it's a $folder")

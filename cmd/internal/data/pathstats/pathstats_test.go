@@ -112,6 +112,7 @@ func narrowPath(i int) string {
 }
 
 func TestTenMillionPathsNeedLittleMemory(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	const total = 10_000_000
 	var before, after runtime.MemStats

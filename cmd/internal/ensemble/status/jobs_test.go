@@ -216,6 +216,7 @@ func cost(t *testing.T, c *ops.Conn, root string) (report *status.Report, togeth
 }
 
 func TestALongQueueCostsFewRequests(t *testing.T) {
+	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
 	c := connect(t)

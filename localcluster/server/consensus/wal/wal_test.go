@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
@@ -158,6 +159,7 @@ func TestTornTail(t *testing.T) {
 // TestDamageIsRefusedByFileAndOffset flips a bit in each byte of the acknowledged records except the last. Each
 // time the log is refused, with the file and an offset at or before the damage.
 func TestDamageIsRefusedByFileAndOffset(t *testing.T) {
+	testkind.Slow(t)
 	master := t.TempDir()
 	want := fill(t, master, 512, 20)
 	names := segments(t, master)

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
 const (
@@ -247,6 +249,7 @@ func randomWorld(r *rand.Rand) *world {
 }
 
 func TestPromisesHoldForRandomJobs(t *testing.T) {
+	testkind.Slow(t)
 	for seed := range uint64(20000) {
 		w := randomWorld(rand.New(rand.NewPCG(seed, 0)))
 		w.run(t)
