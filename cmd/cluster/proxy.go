@@ -50,8 +50,9 @@ A RULE is ` + fault.Grammar + `. The actions are:
   expire         end the session; the server does not get the request
 
 An OPERATION is a name from the trace, or read or write; create includes its variants. A rule also
-matches the parts of a multi. Without once, every or P%, it disturbs each match. A write that the
-server refuses does not use up the once of lose-reply.
+matches the parts of a multi. Without a frequency, it fires on every match. With "at N", it fires
+on exactly the Nth match, whatever the server replies. A write that the server rejects does not use
+up the "once" of lose-reply.
 
 The TLS flags are for the servers; clients log in by themselves. Writes are refused if the connection is
 read-only, or protected and without --yes.

@@ -25,35 +25,41 @@ func request(op wire.Op, path string, parts ...traffic.Step) *traffic.Request {
 }
 
 var malformed = map[string]string{
-	"":                            "is no action",
-	"drop create":                 `"drop" is no action`,
-	"delay":                       "needs a time",
-	"delay create /a":             "needs a time",
-	"silence 0":                   "needs a time",
-	"silence -1s":                 "needs a time",
-	"error":                       "is no error code",
-	"error ok":                    "NoAuth",
-	"error 0":                     "is no error code",
-	"error NoNode ping":           "does not go with ping",
-	"expire connect":              "does not go with connect",
-	"expire crate":                `"crate" is no operation`,
-	"expire create,":              "beside a comma",
-	"expire multi:create":         `write "create"`,
-	"expire create jobs/*":        "begins with /",
-	"expire locks/*":              "begins with /",
-	"expire /locks/":              "PATH/**",
-	"expire /a[":                  "is not a pattern",
-	"lose-reply closeSession /a":  "has no path",
-	"expire /a create":            `"create" is out of place`,
-	"expire create delete":        `"delete" is out of place`,
-	"expire once every 2":         `"every" is out of place`,
-	"expire every":                "whole number",
-	"expire every 0":              "whole number",
-	"expire every 1s":             "whole number",
-	"expire 0%":                   "is no rate",
-	"expire 101%":                 "is no rate",
-	"expire NaN%":                 "is no rate",
-	"lose-reply create /a 3times": "out of place",
+	"":                              "or expire, got nothing",
+	"drop create":                   `or expire, got "drop"`,
+	"delay":                         "needs a time",
+	"delay create /a":               "needs a time",
+	"silence 0":                     "needs a time",
+	"silence -1s":                   "needs a time",
+	"error":                         "expected an error code",
+	"error ok":                      "NoAuth",
+	"error 0":                       "expected an error code",
+	"error NoNode ping":             "cannot be used with ping",
+	"expire connect":                "cannot be used with connect",
+	"expire crate":                  `unknown operation "crate"`,
+	"expire create,":                "empty entry",
+	"expire multi:create":           `with "create"`,
+	"expire create jobs/*":          "must begin with /",
+	"expire locks/*":                "must begin with /",
+	"expire /locks/":                "PATH/**",
+	"expire /a[":                    "is not a pattern",
+	"lose-reply closeSession /a":    "has no path",
+	"expire /a create":              `unexpected "create"`,
+	"expire create delete":          `unexpected "delete"`,
+	"expire once every 2":           `unexpected "every"`,
+	"expire every":                  "positive integer",
+	"expire every 0":                "positive integer",
+	"expire every 1s":               "positive integer",
+	"expire 0%":                     "the percentage must be",
+	"expire 101%":                   "the percentage must be",
+	"expire NaN%":                   "the percentage must be",
+	"lose-reply create /a 3times":   `unexpected "3times"`,
+	"expire at":                     "positive integer, got nothing",
+	"expire at 0":                   "positive integer",
+	"expire at -1":                  "positive integer",
+	"expire at 2nd":                 `got "2nd"`,
+	"expire at 9223372036854775808": "out of range",
+	"expire at 2 once":              `unexpected "once"`,
 }
 
 func TestMalformedRuleIsRefusedWithAnExample(t *testing.T) {
@@ -64,7 +70,7 @@ func TestMalformedRuleIsRefusedWithAnExample(t *testing.T) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 			continue
 		}
-		if action := mustParse(t, bad.Example).Action; !strings.HasPrefix(text, string(action)) && !strings.Contains(want, "no action") {
+		if action := mustParse(t, bad.Example).Action; !strings.HasPrefix(text, string(action)) && !strings.Contains(want, "or expire") {
 			t.Errorf("%q: the example is %q", text, bad.Example)
 		}
 	}
@@ -139,6 +145,12 @@ func TestFrequencies(t *testing.T) {
 		"expire 100%":                  {1, 2, 3, 4, 5, 6},
 		"expire once":                  {1},
 		"expire every 3":               {3, 6},
+		"expire at 1":                  {1},
+		"expire at 3":                  {3},
+		"expire at 7":                  nil,
+		"expire at 1; lose-reply at 2": {2},
+		"expire at 2; lose-reply at 2": nil,
+		"expire every 2; expire at 5":  {5},
 		"expire once; lose-reply once": {2},
 	} {
 		if got := fired(t, 6, 1, strings.Split(rules, ";")...); !slices.Equal(got, want) {

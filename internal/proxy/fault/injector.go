@@ -104,17 +104,31 @@ type match struct {
 // AwaitsReply reports whether [Injector.ChooseAtReply] may still decide to drop the reply.
 func (c *Choice) AwaitsReply() bool { return len(c.undecided) > 0 }
 
-// Choose finds the first rule that fires for a request. Later rules do not count the request as a match.
+// Choose finds the first rule that fires for a request. Later rules do not count the request as a match,
+// except those with "at N".
 func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 	in.mu.Lock()
 	rules := in.rules
 	in.mu.Unlock()
-	for _, a := range rules {
+	for i, a := range rules {
 		if step := a.Rule.Match(request); step != nil && in.countMatch(&c, a, request, step) {
+			in.countTaken(rules[i+1:], request)
 			break
 		}
 	}
 	return c
+}
+
+// countTaken counts a request that an earlier rule has taken as a match of the "at N" rules. Otherwise a rule
+// "at 2" that follows a rule "at 1" would fire on the third request.
+func (in *Injector) countTaken(rules []*Active, request *traffic.Request) {
+	for _, a := range rules {
+		if a.Rule.at > 0 && a.Rule.Match(request) != nil {
+			in.mu.Lock()
+			a.tally.Matched++
+			in.mu.Unlock()
+		}
+	}
 }
 
 // countMatch counts a match, and adds the rule to c if it is due to fire. It reports whether later rules
@@ -127,7 +141,7 @@ func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, s
 	}
 	r, t := a.Rule, &a.tally
 	t.Matched++
-	if (r.once && t.HasFired()) || (r.every > 0 && t.Matched%r.every != 0) || (r.chance > 0 && a.random.Float64() >= r.chance) {
+	if (r.once && t.HasFired()) || !r.isDue(t.Matched) || (r.chance > 0 && a.random.Float64() >= r.chance) {
 		return false
 	}
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}

@@ -15,7 +15,7 @@ import (
 )
 
 // Grammar is the form of a rule.
-const Grammar = "ACTION [OPERATION[,…]] [PATTERN] [once | every N | P%]"
+const Grammar = "ACTION [OPERATION[,…]] [PATTERN] [once | at N | every N | P%]"
 
 // SyntaxError is a malformed rule.
 type SyntaxError struct {
@@ -74,15 +74,24 @@ func (p *parser) action() (err error) {
 	switch r.Action = Action(p.next()); r.Action {
 	case LoseRequest, LoseReply, Expire:
 	case Delay, Silence:
-		if r.Time, err = duration.Parse(p.next()); err != nil || r.Time == 0 {
-			return fmt.Errorf("%s needs a time above 0 as its next word", r.Action)
+		word := p.next()
+		if r.Time, err = duration.Parse(word); err != nil || r.Time == 0 {
+			return fmt.Errorf("%s needs a time greater than zero, got %s", r.Action, describe(word))
 		}
 	case Error:
 		r.Code, err = parseCode(p.next())
 	default:
-		return fmt.Errorf("%q is no action: want lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire", r.Action)
+		return fmt.Errorf("the action must be lose-request, lose-reply, delay TIME, error CODE, silence TIME or expire, got %s", describe(string(r.Action)))
 	}
 	return err
+}
+
+// describe quotes a word for an error message. The empty word is the end of the rule.
+func describe(word string) string {
+	if word == "" {
+		return "nothing"
+	}
+	return strconv.Quote(word)
 }
 
 // withoutSeparators lets no-node and NO_NODE stand for NoNode.
@@ -97,11 +106,11 @@ func parseCode(word string) (wire.Code, error) {
 	if code, ok := traffic.CodeNamed(withoutSeparators(word)); ok {
 		return code, nil
 	}
-	return 0, fmt.Errorf("%q is no error code: want a negative number, or one of %s", word, strings.Join(traffic.CodeNames(), ", "))
+	return 0, fmt.Errorf("expected an error code, got %s; use a negative number or one of %s", describe(word), strings.Join(traffic.CodeNames(), ", "))
 }
 
 func isFrequency(word string) bool {
-	return word == "once" || word == "every" || strings.HasSuffix(word, "%")
+	return word == "once" || word == "at" || word == "every" || strings.HasSuffix(word, "%")
 }
 
 func (p *parser) operations() error {
@@ -110,22 +119,22 @@ func (p *parser) operations() error {
 	}
 	for name := range strings.SplitSeq(p.next(), ",") {
 		if _, part, ok := strings.Cut(name, ":"); ok {
-			return fmt.Errorf("%q: write %q, which also matches the parts of a multi", name, part)
+			return fmt.Errorf("replace %q with %q, which also matches operations inside a multi", name, part)
 		}
 		if name == "" {
-			return errors.New("an operation is missing beside a comma; the list has no spaces")
+			return errors.New("the operation list has an empty entry; separate operations with commas and no spaces")
 		}
 		ops := operationsNamed(withoutSeparators(name))
 		if ops == nil {
-			return fmt.Errorf("%q is no operation, and no pattern, which begins with /: want one of %s", name, strings.Join(operationNames(), ", "))
+			return fmt.Errorf("unknown operation %q (a pattern must begin with /); the operations are %s", name, strings.Join(operationNames(), ", "))
 		}
 		p.rule.ops = append(p.rule.ops, ops...)
 	}
 	switch r := &p.rule; {
 	case (r.Action == Error || r.Action == Expire) && slices.Contains(r.ops, wire.OpCreateSession):
-		return fmt.Errorf("%s does not go with connect, which comes before the session", r.Action)
+		return fmt.Errorf("%s cannot be used with connect, because the session is not established yet", r.Action)
 	case r.Action == Error && slices.Contains(r.ops, wire.OpPing):
-		return errors.New("error does not go with ping: clients read no error there")
+		return errors.New("error cannot be used with ping, because clients ignore errors in ping replies")
 	}
 	return nil
 }
@@ -136,10 +145,10 @@ func (p *parser) pattern() (err error) {
 	}
 	text := p.next()
 	if text != "/" && slices.Contains(strings.Split(text[1:], "/"), "") {
-		return fmt.Errorf("%q has an empty name; all below a znode is PATH/**", text)
+		return fmt.Errorf("the pattern %q has a trailing or repeated slash; use PATH/** to match all descendants of a znode", text)
 	}
 	if i := slices.IndexFunc(p.rule.ops, hasNoPath); i >= 0 {
-		return fmt.Errorf("%s has no path that a pattern could match", traffic.OpName(p.rule.ops[i]))
+		return fmt.Errorf("a pattern cannot be used with %s, because that request has no path", traffic.OpName(p.rule.ops[i]))
 	}
 	p.rule.path = text
 	p.rule.pattern, err = pattern.ParsePath(text)
@@ -153,24 +162,37 @@ func (p *parser) frequency() (err error) {
 	switch word := p.next(); word {
 	case "once":
 		p.rule.once = true
+	case "at":
+		p.rule.at, err = p.count(word)
 	case "every":
-		if p.rule.every, err = strconv.ParseInt(p.next(), 10, 64); err != nil || p.rule.every < 1 {
-			return errors.New("every needs a whole number, 1 or more, as its next word")
-		}
+		p.rule.every, err = p.count(word)
 	default:
 		percent, err := strconv.ParseFloat(strings.TrimSuffix(word, "%"), 64)
 		if p.rule.chance = percent / 100; err != nil || math.IsNaN(percent) || p.rule.chance <= 0 || percent > 100 {
-			return fmt.Errorf("%q is no rate: want a number above 0, up to 100, before the %%", word)
+			return fmt.Errorf("the percentage must be greater than 0 and at most 100, got %q", word)
 		}
 	}
-	return nil
+	return err
+}
+
+// count parses the N of "at N" or "every N".
+func (p *parser) count(keyword string) (int64, error) {
+	word := p.next()
+	n, err := strconv.ParseInt(word, 10, 64)
+	switch {
+	case n < 1:
+		return 0, fmt.Errorf("%q must be followed by a positive integer, got %s", keyword, describe(word))
+	case err != nil:
+		return 0, fmt.Errorf("the number %s after %q is out of range", word, keyword)
+	}
+	return n, nil
 }
 
 func (p *parser) end() error {
 	if word := p.peek(); p.rule.pattern == nil && strings.Contains(word, "/") && word[0] != '/' {
-		return fmt.Errorf("%q is no pattern, which begins with /", word)
+		return fmt.Errorf("the pattern %q must begin with /", word)
 	} else if word != "" {
-		return fmt.Errorf("%q is out of place: want %s", word, Grammar)
+		return fmt.Errorf("unexpected %q; a rule has the form %s", word, Grammar)
 	}
 	return nil
 }

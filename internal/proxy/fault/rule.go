@@ -34,12 +34,18 @@ type Rule struct {
 	pattern *pattern.Path // nil matches any request
 	path    string        // the text of the pattern
 	once    bool
+	at      int64   // 0 if not given
 	every   int64   // 0 if not given
 	chance  float64 // 0 if not given
 }
 
 // IsRandom reports whether r fires with a probability, and so depends on the seed.
 func (r *Rule) IsRandom() bool { return r.chance > 0 }
+
+// isDue reports whether "at N" and "every N" allow r to fire on its nth match.
+func (r *Rule) isDue(n int64) bool {
+	return (r.at == 0 || n == r.at) && (r.every == 0 || n%r.every == 0)
+}
 
 // Match returns the operation in request that r matches, or nil. For a multi, it returns the first matching
 // operation.
