@@ -55,6 +55,9 @@ func (apache) prepare(m nodeConfig) error {
 	if m.skipACL {
 		cfg += "skipACL=yes\n"
 	}
+	if m.noSync {
+		cfg += "forceSync=no\n"
+	}
 	if len(m.peers) > 1 {
 		for _, p := range m.peers {
 			_, election, err := net.SplitHostPort(p.Election)

@@ -125,7 +125,7 @@ func (s *Spec) state() state {
 }
 
 // Temporary starts a cluster that [List] does not report. The cluster and its files are removed by
-// [Cluster.Down] or when this process exits, even on SIGKILL.
+// [Cluster.Down] or when this process exits, even on SIGKILL. Its servers skip fsync unless [Spec.Fsync] is set.
 func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	if err := supported(); err != nil {
 		return nil, Status{}, err
@@ -137,7 +137,7 @@ func Temporary(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 		return nil, Status{}, err
 	}
 	began := time.Now()
-	own, st, err := launch(ctx, supervisorInput{State: spec.state(), Fresh: true, Temporary: true})
+	own, st, err := launch(ctx, supervisorInput{State: spec.state(), Fresh: true, Temporary: true, NoSync: !spec.Fsync})
 	if err != nil {
 		return nil, Status{}, err
 	}
@@ -171,7 +171,7 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 		return nil, Status{}, cmp.Or(err, fmt.Errorf("%w: cluster %s exists", ErrBadSpec, spec.Name))
 	}
 	began := time.Now()
-	o := supervisorInput{Dir: dir, State: spec.state(), Fresh: true, Temporary: true}
+	o := supervisorInput{Dir: dir, State: spec.state(), Fresh: true, Temporary: true, NoSync: !spec.Fsync}
 	o.State.Attached = true
 	own, st, err := launch(ctx, o)
 	if err != nil {

@@ -110,17 +110,17 @@ func TestKillAllUnderWrites(t *testing.T) {
 			"small values": {300, 0},
 			"large values": {500, 100_000}, // snapshots are taken, and pieces of the log dropped, meanwhile
 		} {
-			t.Run(engine+"/"+name, func(t *testing.T) { killAllUnderWrites(t, engine, load.writes, strings.Repeat("x", load.size)) })
+			t.Run(engine+"/"+name, func(t *testing.T) { killAllUnderWrites(t, up, engine, load.writes, strings.Repeat("x", load.size)) })
 		}
 	}
 }
 
-func killAllUnderWrites(t *testing.T, engine string, writes int, padding string) {
+func killAllUnderWrites(t *testing.T, start clusterStarter, engine string, writes int, padding string) {
 	if padding != "" {
 		testkind.SkipIfShort(t)
 	}
 	ctx := fresh(t)
-	c, st := up(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})
+	c, st := start(t, ctx, localcluster.Spec{Name: "all", Size: 3, Engine: engine})
 	var (
 		mu    sync.Mutex
 		acked []string

@@ -39,6 +39,7 @@ type serverInput struct {
 	TLSDir  string        `json:"tls_dir,omitempty"` // "" without TLS
 	Seeded  bool          `json:"seeded,omitempty"`
 	SkipACL bool          `json:"skip_acl,omitempty"`
+	NoSync  bool          `json:"no_sync,omitempty"`
 
 	// Bind is set on systems where a process cannot inherit sockets. It maps each descriptor number to an
 	// address that the server binds itself. Such a server replies to the supervisor on stdout.
@@ -62,7 +63,10 @@ func (embedded) command(m nodeConfig, files []*os.File) (*exec.Cmd, []byte, erro
 		tlsDir = m.tlsDir
 	}
 	//nolint:gosec // the secret goes to the server on its stdin
-	in, err := json.Marshal(serverInput{Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret, Version: version(), Links: m.faults, Tick: m.tick, Super: m.super, Seeded: m.seeded, SkipACL: m.skipACL})
+	in, err := json.Marshal(serverInput{
+		Bind: bind, TLSDir: tlsDir, ID: m.id, Peers: m.peers, Data: filepath.Join(m.dir, "data"), Secret: m.secret,
+		Version: version(), Links: m.faults, Tick: m.tick, Super: m.super, Seeded: m.seeded, SkipACL: m.skipACL, NoSync: m.noSync,
+	})
 	return cmd, append(in, '\n'), err
 }
 
@@ -116,7 +120,10 @@ func serve(logf func(string, ...any)) error {
 	if err != nil {
 		return err
 	}
-	cfg := server.Config{ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links, OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL}
+	cfg := server.Config{
+		ID: uint64(in.ID), DataDir: in.Data, Client: client, Peer: peers, Secret: in.Secret, Version: in.Version, Links: in.Links,
+		OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL, NoSync: in.NoSync,
+	}
 	if in.Seeded {
 		cfg.SASLUsers = map[string]string{} // makes the scheme sasl valid in ACLs
 	}

@@ -28,6 +28,7 @@ type nodeConfig struct {
 
 	seeded  bool // accept the sasl and x509 schemes in ACLs from seed data, even if no client can log in with them
 	skipACL bool
+	noSync  bool // acknowledge writes without fsync
 }
 
 // peer holds the addresses by which the other servers know a server.

@@ -128,7 +128,7 @@ func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 		all = append(all, &node{state: "stopped", nodeConfig: nodeConfig{
 			id: i + 1, dir: nodeDir(s.Dir, i+1), peers: peers, secret: s.secret, dist: s.State.Dist,
 			host: s.State.bindHost(), port: port, client: address(s.State.localHost(), port), seeded: s.State.Seeded, skipACL: s.State.SkipACL,
-			tick: s.State.Tick, super: s.State.SuperDigest, securePort: secure, tlsDir: tlsDir(s.Dir),
+			tick: s.State.Tick, super: s.State.SuperDigest, securePort: secure, tlsDir: tlsDir(s.Dir), noSync: s.NoSync,
 		}})
 	}
 	return all

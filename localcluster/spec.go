@@ -47,6 +47,10 @@ type Spec struct {
 	// AnyPorts makes a new cluster avoid port 2181, where clients with default settings would find it. It
 	// applies only if Ports is nil.
 	AnyPorts bool
+	// Fsync makes the servers of a [Temporary] or [Attached] cluster sync each write to disk before they
+	// acknowledge it, as those started by [Up] always do. Use it for measurements and timing-sensitive tests.
+	// Killing servers loses no acknowledged write either way, because the kernel keeps the written data.
+	Fsync bool
 }
 
 const maxTick = time.Hour

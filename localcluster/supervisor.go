@@ -42,7 +42,8 @@ type supervisorInput struct {
 	State     state  `json:"state"`
 	Fresh     bool   `json:"fresh"` // the cluster does not exist yet
 	Temporary bool   `json:"temporary"`
-	Avoid     []int  `json:"avoid"` // ports of other clusters, which may be stopped
+	NoSync    bool   `json:"no_sync,omitempty"` // not part of State, so that a cluster restarted by Up always syncs
+	Avoid     []int  `json:"avoid"`             // ports of other clusters, which may be stopped
 }
 
 // supervisorReport is the result of startup, written to stdout, or the reply to a control request.

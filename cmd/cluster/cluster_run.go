@@ -78,6 +78,7 @@ Apache's servers are only killed and paused.`,
 	}
 	cmd.Flags().IntVarP(&wanted.Size, "size", "n", wanted.Size, "start `N` servers")
 	addSpecFlags(a, cmd, &wanted)
+	cmd.Flags().BoolVar(&wanted.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
 	faults.addTo(cmd)
 	return cmd
 }

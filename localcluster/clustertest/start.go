@@ -48,6 +48,7 @@ func Start(t testing.TB, n int) string {
 }
 
 // Embedded is [Start] for tests of the embedded servers. configure changes the configuration of each server.
+// The servers skip fsync unless configure clears NoSync.
 func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	t.Helper()
 	secret := make([]byte, 32)
@@ -75,7 +76,7 @@ func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	for i := range n {
 		cfg := server.Config{
 			ID: uint64(i + 1), Peers: peers, DataDir: dir + "/" + string(rune('1'+i)), Client: clients[i], Peer: peerListeners[i], Secret: secret,
-			PeerTick: sharedProcessTick,
+			PeerTick: sharedProcessTick, NoSync: true,
 		}
 		configure(&cfg)
 		s, err := server.Start(cfg)

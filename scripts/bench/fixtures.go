@@ -63,7 +63,7 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 		}
 		fmt.Fprintf(stderr, "round %d of %d is measured\n", round+1, o.rounds)
 	}
-	text := fmt.Sprintf("%s; rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", machine(), o.rounds)
+	text := fmt.Sprintf("%s; fsync off for zooctl and on for Curator (their defaults); rounds: %d.\n\n| | beside | zooctl | Curator | times as fast | the client alone | so at most |\n|---|---|---|---|---|---|---|\n", machine(), o.rounds)
 	for row, title := range fixtureRows {
 		ours, theirs, alone := times[0][row], times[1][row], times[2][row]
 		bound := "– | –"

@@ -48,7 +48,7 @@ type ensemble struct {
 func start(ctx context.Context, engine, dist string) (*ensemble, error) {
 	ctx, cancel := context.WithTimeout(ctx, ensembleTimeout)
 	defer cancel()
-	spec := localcluster.Spec{Size: ensembleSize, Engine: engine}
+	spec := localcluster.Spec{Size: ensembleSize, Engine: engine, Fsync: true}
 	if engine == apache {
 		spec.Dist = dist
 	}

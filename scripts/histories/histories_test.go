@@ -77,7 +77,8 @@ func newStage(t *testing.T, size int, mix chaos.Mix) *stage {
 	t.Logf("HISTORY_SEED=%d", seed)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: size})
+	// With fsync, faults also hit servers that are waiting for the disk.
+	c, st, err := localcluster.Temporary(ctx, localcluster.Spec{Size: size, Fsync: true})
 	if err != nil {
 		t.Fatal(err)
 	}

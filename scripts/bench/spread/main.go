@@ -36,7 +36,7 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 3, Engine: "embedded"})
+	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 3, Engine: "embedded", Fsync: true})
 	if err != nil {
 		return err
 	}
