@@ -185,9 +185,9 @@ func TestImpossibleCutsAreRefused(t *testing.T) {
 	}
 }
 
-// TestWordsWithoutLeader asks a server without a leader, which calls for elections all
+// TestClusterAnswersWordsWithoutLeader asks a server without a leader, which calls for elections all
 // the time: every one of its changes of mind must leave the answers alone.
-func TestWordsWithoutLeader(t *testing.T) {
+func TestClusterAnswersWordsWithoutLeader(t *testing.T) {
 	testkind.Embedded(t, "it starts no others")
 	ctx := fresh(t)
 	c, st := up(t, ctx, localcluster.Spec{Name: "words", Size: 3})
