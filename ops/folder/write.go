@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 
+	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/zpath"
 	"github.com/zooctl/zooctl/ops/internal/filetree"
@@ -75,7 +76,8 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	if err != nil {
 		return 0, err
 	}
-	return n, os.Rename(tempDir, dir)
+	// On Windows, a virus scanner may still have the new files open.
+	return n, atomicfile.Rename(tempDir, dir)
 }
 
 // fill writes the znodes and the metadata files into an empty directory.

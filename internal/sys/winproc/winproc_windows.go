@@ -2,6 +2,7 @@ package winproc
 
 import (
 	"errors"
+	"runtime"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
@@ -26,8 +27,17 @@ func NewJob() (Job, error) {
 func (j Job) setLimits(flags uint32) error {
 	var limits windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
 	limits.BasicLimitInformation.LimitFlags = flags
+	defer pin(&limits).Unpin()
 	_, err := windows.SetInformationJobObject(windows.Handle(j), windows.JobObjectExtendedLimitInformation, uintptr(unsafe.Pointer(&limits)), uint32(unsafe.Sizeof(limits)))
 	return err
+}
+
+// pin keeps an object at a fixed address. The job object functions take addresses as integers, which Go does not
+// update when it moves a goroutine's stack.
+func pin(object any) *runtime.Pinner {
+	pinner := new(runtime.Pinner)
+	pinner.Pin(object)
+	return pinner
 }
 
 // Add puts a process in the job.
@@ -43,6 +53,7 @@ func (j Job) IsEmpty() bool {
 		_               [4]int64
 		_, _, active, _ uint32
 	}
+	defer pin(&counts).Unpin()
 	err := windows.QueryInformationJobObject(windows.Handle(j), windows.JobObjectBasicAccountingInformation, uintptr(unsafe.Pointer(&counts)), uint32(unsafe.Sizeof(counts)), nil)
 	return err != nil || counts.active == 0
 }

@@ -131,8 +131,13 @@ func (d Disk) Rename(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return top.Rename(from, to)
+	return atomicfile.RetryIfInUse(func() error { return top.Rename(from, to) })
 }
 
-func (d Disk) Remove(name string) error    { return d.inParent(name, (*os.Root).Remove) }
-func (d Disk) RemoveAll(name string) error { return d.inParent(name, (*os.Root).RemoveAll) }
+func (d Disk) Remove(name string) error {
+	return atomicfile.RetryIfInUse(func() error { return d.inParent(name, (*os.Root).Remove) })
+}
+
+func (d Disk) RemoveAll(name string) error {
+	return atomicfile.RetryIfInUse(func() error { return d.inParent(name, (*os.Root).RemoveAll) })
+}
