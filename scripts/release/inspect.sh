@@ -52,6 +52,13 @@ platform darwin_amd64 "${archive}_darwin_amd64.tar.gz" "$wheel"-*macosx*x86_64.w
 platform darwin_arm64 "${archive}_darwin_arm64.tar.gz" "$wheel"-*macosx*arm64.whl "$jar-osx-aarch_64.jar"
 platform windows_amd64 "${archive}_windows_amd64.zip" "$wheel"-*win_amd64.whl "$jar-windows-x86_64.jar"
 
+for package in *.whl; do
+  python3 -c 'import sys, zipfile; sys.exit(any(m.flag_bits & 8 for m in zipfile.ZipFile(sys.argv[1]).infolist()))' "$package" ||
+    fail "$package has a ZIP data descriptor, which PyPI rejects"
+done
+grep -q 'postflight_steps do' zooctl.rb && grep -qF '"{{staged_path}}"' zooctl.rb ||
+  fail "the Homebrew cask does not remove the quarantine attribute"
+
 sha256sum --check --quiet checksums.txt
 # In both manifests, each URL is followed by its checksum.
 diff <(awk -v v="$version" '/\.(tar\.gz|zip)$/ { print "/releases/download/v" v "/" $2, $1 }' checksums.txt | sort) \
