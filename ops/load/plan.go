@@ -8,6 +8,7 @@ package load
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -122,7 +123,7 @@ func (p *Plan) Check() error {
 	switch {
 	case len(p.Mix) == 0 || len(p.Sizes) == 0 || p.Znodes < 1 || p.Connections < 1 || p.InFlight < 1 || p.Duration <= 0:
 		return fmt.Errorf("%w: it needs a duration, and at least one znode, connection and request in flight", ErrPlan)
-	case p.Rate < 0 || p.Rate > maxRate:
+	case math.IsNaN(p.Rate) || p.Rate < 0 || p.Rate > maxRate:
 		return fmt.Errorf("%w: the rate must be from 0 to %d requests per second", ErrPlan, maxRate)
 	case p.Znodes > maxOwned*p.Connections:
 		return fmt.Errorf("%w: %d znodes need %d connections, because a session can own %d", ErrPlan, p.Znodes, (p.Znodes+maxOwned-1)/maxOwned, maxOwned)
