@@ -107,6 +107,9 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 	}
 	if c.Monitor != nil && !quorum.ParseGroups(strings.Join(c.lines, "\n")).Weighted() {
 		picture := c.Monitor.Sample(ctx, health.Detail{}).Picture()
+		if ctx.Err() != nil { // the servers that had no time to answer may well be serving
+			return nil, context.Cause(ctx)
+		}
 		if err := c.checkMajority(now, picture); err != nil {
 			if errors.Is(probe(ctx, conn), ops.ErrReconfigDisabled) {
 				c.warn("%v", ops.ErrReconfigDisabled) // mention this too, since starting the missing servers would not be enough
@@ -121,7 +124,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 		text, err = conn.Reconfig(ctx, strings.Join(c.lines, ","), strings.Join(leaving, ","), now.Version)
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) { // happens, for example, when the leader is removed
-		now, err = c.outcome(ctx, conn, err)
+		now, err = c.outcome(ctx, conn, now.Version, err)
 	} else {
 		now = health.ParseMembers(text)
 	}

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"math"
+	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/serverline"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/health"
 )
@@ -19,7 +22,7 @@ const outcomeTimeout = time.Minute
 
 // outcome determines whether the change was applied after its reply was lost, and returns the new members if
 // so. If it cannot find out, it returns its argument unknown.
-func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*health.Members, error) {
+func (c *Change) outcome(ctx context.Context, conn *ops.Conn, oldVersion int64, unknown error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
 	warnOfWait := sync.OnceFunc(func() { c.warn("the connection was lost during the reconfiguration; waiting for it to finish") })
@@ -35,10 +38,13 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, unknown error) (*h
 		now, ended = c.readWhenIdle(ctx, next, warnOfWait)
 		_ = next.Close() // the session owns no znodes, so a close error is harmless
 	}
-	if !c.isApplied(now) {
-		return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
+	switch {
+	case c.isApplied(now):
+		return now, nil
+	case now.Version != oldVersion: // another change may have followed this one
+		return nil, unknown
 	}
-	return now, nil
+	return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
 }
 
 // readWhenIdle returns the members as soon as no reconfiguration is in progress. If it cannot read them, it returns
@@ -72,6 +78,9 @@ func probe(ctx context.Context, conn *ops.Conn) error {
 
 // isApplied reports whether the members include the change.
 func (c *Change) isApplied(now *health.Members) bool {
+	if c.replaces && health.ParseMembers(strings.Join(c.lines, "\n")).String() != now.String() { // compares groups and weights too
+		return false
+	}
 	for _, id := range c.leaving {
 		if slices.ContainsFunc(now.Servers, withID(id)) && !slices.ContainsFunc(c.joining, withID(id)) {
 			return false
@@ -79,9 +88,34 @@ func (c *Change) isApplied(now *health.Members) bool {
 	}
 	for _, want := range c.joining {
 		i := slices.IndexFunc(now.Servers, withID(want.ID))
-		if i < 0 || now.Servers[i].Peer != want.Peer || now.Servers[i].Observer != want.Observer {
+		if i < 0 || now.Servers[i].Peer != want.Peer || now.Servers[i].Observer != want.Observer || !sameClientAddresses(now.Servers[i], want) {
 			return false
 		}
 	}
 	return true
+}
+
+// sameClientAddresses reports whether two members accept clients at the same addresses.
+func sameClientAddresses(a, b health.Member) bool {
+	x, errX := serverline.Parse(a.Peer + ";" + a.Client)
+	y, errY := serverline.Parse(b.Peer + ";" + b.Client)
+	if errX != nil || errY != nil {
+		return a.Client == b.Client
+	}
+	return normalize(x.Client) == normalize(y.Client) && normalize(x.Secure) == normalize(y.Secure)
+}
+
+// normalize returns an address in comparable form. Servers store a bare port with a wildcard host, and
+// expand IPv6 addresses.
+func normalize(a *serverline.Address) serverline.Address {
+	if a == nil {
+		return serverline.Address{}
+	}
+	host := strings.ToLower(a.Host)
+	if ip, err := netip.ParseAddr(host); err == nil {
+		if host = ip.String(); ip.IsUnspecified() {
+			host = ""
+		}
+	}
+	return serverline.Address{Host: host, Port: a.Port}
 }
