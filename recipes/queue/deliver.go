@@ -25,6 +25,7 @@ const (
 // Deliver returns the error. Claims and deletions are batched into transactions.
 func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*Item) error) error {
 	batch, delivered := []*Item{item}, 0
+	var openErr error // reported after the usable items of the same batch are delivered
 	for {
 		began, bytes := time.Now(), 0
 		var err error
@@ -39,7 +40,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		keptUp := n == len(batch) && time.Since(began) < maxBatchTime // measured here to exclude server latency
 		// Delete the delivered items even if ctx is done, so that they are not redelivered.
 		last, cancel := k.q.cleanupContext(ctx)
-		err = errors.Join(err, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
+		err = errors.Join(err, openErr, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
 			k.readAt = time.Time{} // the released items come first again
@@ -55,15 +56,18 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		if limit > 0 {
 			size = min(size, limit-delivered)
 		}
-		if batch, err = k.tryBatch(ctx, size); errors.Is(err, ErrEmpty) {
+		batch, openErr = k.tryBatch(ctx, size)
+		if errors.Is(openErr, ErrEmpty) {
 			return nil
-		} else if err != nil {
-			return err
+		}
+		if len(batch) == 0 {
+			return openErr
 		}
 	}
 }
 
-// tryBatch claims up to size of the next items, or fails with ErrEmpty if there is none.
+// tryBatch claims up to size of the next items, or fails with ErrEmpty if there is none. If an entry can
+// be neither used nor set aside, tryBatch returns the error together with the other items.
 func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	first, err := k.TryNext(ctx)
 	if err != nil {
@@ -77,12 +81,15 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 		k.readAt = time.Time{}
 	}
 	batch := []*Item{first}
+	var openErr error
 	for _, i := range more {
-		if ok, err := i.open(ctx); ok && err == nil {
+		ok, err := i.open(ctx)
+		if ok {
 			batch = append(batch, i)
 		}
+		openErr = errors.Join(openErr, err)
 	}
-	return batch, nil
+	return batch, openErr
 }
 
 // takeAll claims entries in one transaction: all, or none if one of them is gone or claimed.

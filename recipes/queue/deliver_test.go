@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 	"github.com/zooctl/zooctl/recipes/queue"
@@ -174,5 +175,25 @@ func TestConsumersThatTakeBatchesShareNoItem(t *testing.T) {
 	slices.Sort(all)
 	if !slices.Equal(all, numbered(600)) {
 		t.Errorf("%d items, %d different: %s", len(all), len(slices.Compact(slices.Clone(all))), strings.Join(all[:min(len(all), 10)], " "))
+	}
+}
+
+func TestDeliverReportsAnEntryThatCannotBeSetAside(t *testing.T) {
+	t.Parallel()
+	server := clustertest.First(servers(t))
+	c := dial(t, server)
+	push(t, open(t, c, queue.Curator), queue.PushOptions{}, "a", "b", "damaged")
+	if _, err := c.Set(t.Context(), "/q/"+slices.Max(children(t, c, "/q")), []byte("?"), ops.Any); err != nil {
+		t.Fatal(err)
+	}
+	p := faultproxy.New(t, server, faultproxy.Rules{Request: func(r faultproxy.Request) faultproxy.Fate {
+		if slices.ContainsFunc(r.Ops, func(op wire.MultiOp) bool { return strings.HasSuffix(op.Create.Path, "/letter-") }) {
+			return faultproxy.Fate{Code: wire.CodeNoAuth}
+		}
+		return faultproxy.Fate{}
+	}})
+	got, err := deliver(t, open(t, dial(t, p.Addr), queue.Curator).NewConsumer(), 0, accept)
+	if !errors.Is(err, ops.ErrNoAuth) || !slices.Equal(got, []string{"a", "b"}) {
+		t.Errorf("got %q, %v; want both good items and ErrNoAuth", got, err)
 	}
 }
