@@ -169,7 +169,7 @@ func (a *App) ShowProblem(p Problem) {
 		return
 	}
 	if a.wantsFormat("json") {
-		enc := json.NewEncoder(a.Err)
+		enc := json.NewEncoder(render.JSONWriter(a.Err))
 		enc.SetEscapeHTML(false)
 		_ = enc.Encode(p) // stderr may be closed
 		return

@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/data/seed"
+	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 )
 
@@ -37,7 +38,11 @@ docs/control.md describes their replies.`,
 				return cli.UsageErrorf(cmd, "cluster control starts its own ensembles and cannot be used with --servers, --cluster or --context")
 			}
 			seeds := locationflags.Env(a.Nested(cli.Streams{In: cli.NoInput, Out: a.Err, Err: a.Err}), cmd)
-			return control.Serve(cmd.Context(), a.Input(), a.Out, control.Options{
+			out := a.Out
+			if a.Terminal {
+				out = render.JSONWriter(out)
+			}
+			return control.Serve(cmd.Context(), a.Input(), out, control.Options{
 				Getenv: a.Shell.Getenv, Records: trace.JSON, Variables: append([]string{"ZOOCTL_SERVERS"}, connectVariables...),
 				OpenSeed: func(ctx context.Context, location string, wanted *localcluster.Spec) (*seed.Seed, error) {
 					return seed.Open(ctx, seeds, location, wanted)

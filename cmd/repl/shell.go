@@ -74,7 +74,9 @@ func runShell(ctx context.Context, a *cli.App, history string) int {
 		return interactive(ctx, a, s, history)
 	}
 	a.Shell.Script = true
-	s.In = plaintext.NewReader(s.In)
+	script := plaintext.NewReader(s.In)
+	script.MaxLine = maxSourceLine
+	s.In = script
 	return awaitLastWatch(ctx, a, s.Lines(ctx))
 }
 

@@ -214,12 +214,17 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 	}
 }
 
+// maxJSONTask limits the size of a line and of a task for --json. It is far above the size of a znode.
+const maxJSONTask = 64 << 20
+
 // fromJSON reads one task from each JSON object on stdin. The flags are the defaults.
 func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 	var list []pool.Task
 	text := plaintext.NewReader(in)
 	text.UTF8 = true
-	lines := json.NewDecoder(text)
+	text.MaxLine = maxJSONTask
+	limited := &io.LimitedReader{R: text} // a task may span many lines
+	lines := json.NewDecoder(limited)
 	lines.DisallowUnknownFields()
 	for n := 1; ; n++ {
 		t := struct {
@@ -231,9 +236,13 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 			After    []string `json:"after"`
 			Tries    int      `json:"tries"`
 		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // Decode overwrites the elements
-		if err := lines.Decode(&t); errors.Is(err, io.EOF) {
+		limited.N = maxJSONTask
+		switch err := lines.Decode(&t); {
+		case err != nil && limited.N == 0:
+			return nil, errtext.New(cli.ErrInput, "task %d on stdin has more than %d bytes", n, maxJSONTask)
+		case errors.Is(err, io.EOF):
 			return list, nil
-		} else if err != nil {
+		case err != nil:
 			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, jsonProblem(err))
 		}
 		list = append(list, pool.Task{

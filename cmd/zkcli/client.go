@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
 	"sync"
@@ -63,18 +64,27 @@ func run(ctx context.Context, a *cli.App, o options) int {
 	return c.run(ctx, o.command)
 }
 
+// maxLine limits the length of a line on stdin. It is far above the size of a znode.
+const maxLine = 64 << 20
+
 // runStdin runs the lines on stdin.
 func (c *client) runStdin(ctx context.Context) int {
 	last := 0
-	in := bufio.NewReader(input.Reader(ctx, c.a.In))
+	limited := &io.LimitedReader{R: input.Reader(ctx, c.a.In)}
+	in := bufio.NewReader(limited)
 	for !c.exited {
 		if c.a.CanPrompt() {
 			c.printf("[zk: %s(%s) %d] ", c.o.server, c.state(), len(c.history))
 			c.flush()
 		}
+		limited.N = maxLine
 		line, err := in.ReadString('\n')
 		if ctx.Err() != nil {
 			return last // the caller reports it
+		}
+		if err != nil && limited.N == 0 {
+			c.a.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
+			return 1
 		}
 		if line = strings.TrimRight(line, "\r\n"); line != "" {
 			c.history = append(c.history, line)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"runtime"
@@ -33,21 +34,38 @@ func OpenFile(name string) (*File, *State, error) {
 	if err := f.acquireLock(); err != nil {
 		return nil, nil, err
 	}
-	text, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return f, nil, nil
-	}
-	var s State
-	if err == nil {
-		if err = json.Unmarshal(text, &s); err != nil || s.Zxid <= 0 {
-			err = fmt.Errorf("%s: %w", name, ErrBadFile)
-		}
-	}
-	if err != nil {
+	s, err := readState(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		f.Close()
 		return nil, nil, err
 	}
-	return f, &s, nil
+	return f, s, nil
+}
+
+// maxStateSize limits the size of a state file. It has room for millions of znodes.
+const maxStateSize = 1 << 30
+
+// readState decodes a state file as a stream, so that an unrelated file is rejected at its first bytes.
+func readState(name string) (*State, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err == nil && info.Size() > maxStateSize {
+		return nil, fmt.Errorf("%s: %w: it has more than %d bytes", name, ErrBadFile, maxStateSize)
+	}
+	var s State
+	dec := json.NewDecoder(io.LimitReader(file, maxStateSize))
+	if err = dec.Decode(&s); err == nil && s.Zxid > 0 {
+		if _, err = dec.Token(); errors.Is(err, io.EOF) {
+			return &s, nil
+		}
+	}
+	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
+		return nil, err
+	}
+	return nil, fmt.Errorf("%s: %w", name, ErrBadFile)
 }
 
 // acquireLock locks a separate lock file, because every Save replaces the state file.
