@@ -72,8 +72,11 @@ Exit codes:
 				return err
 			}
 			servers := doctor.Ask(ctx, flags.sources.config(cfg), flags.deep)
-			if ctx.Err() != nil && lose != "" {
+			if cmd.Context().Err() != nil || (ctx.Err() != nil && lose != "") {
 				return context.Cause(ctx) // do not report servers as down because their queries were cancelled
+			}
+			if err := sessions.CheckAnyServing(servers.Sample); err != nil && ctx.Err() != nil {
+				return &cli.Failure{Err: err, Hint: "--timeout ran out, so the state of the ensemble is unknown"}
 			}
 			if lose != "" {
 				return whatIf(a, cmd, servers, lose)

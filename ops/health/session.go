@@ -16,6 +16,8 @@ var (
 	errNoCommit = errtext.New(ops.ErrNoQuorum, "it opens sessions, but no quorum commits a write")
 )
 
+var errCutShort = errors.New("the check timed out or was interrupted before the server answered")
+
 // testSession checks that the server is serving, using the existing session or a new one. It returns the
 // reason if the server is not serving.
 func (t *target) testSession(ctx context.Context, a *answers, r *round) error {
@@ -64,8 +66,10 @@ func (t *target) commitNoop(ctx context.Context) error {
 	switch {
 	case !t.failed(err):
 		return nil
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
+	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 		return errNoCommit
+	case ctx.Err() != nil: // the caller gave up for a cause of its own, which says nothing about the quorum
+		return errCutShort
 	}
 	return serverReason(err)
 }

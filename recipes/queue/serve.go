@@ -91,6 +91,9 @@ func (q *Queue) await(ctx context.Context, o WorkOptions) (exists bool, err erro
 		}
 		return err
 	})
+	if err != nil && ctx.Err() != nil {
+		return false, nil
+	}
 	if exists || err != nil {
 		return exists, err
 	}
