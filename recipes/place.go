@@ -11,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -34,6 +35,7 @@ type Place struct {
 	sent    bool     // a create request may have reached the servers
 	warned  []string // warnings already shown to the user
 	root    *recipeRoot
+	exit    *cleanup.Exit
 }
 
 // recipeRoot describes the top znode of the recipe, such as a semaphore, that contains a wait queue.
@@ -79,7 +81,7 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	// name with its sequence numbers. A name that starts with a letter sorts after any number, so Curator
 	// never waits for it.
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
-	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: home}
+	p := &Place{c: c.Recipe(homes...), opts: opts, guid: "f" + recipelayout.NewID()[1:], root: home, exit: cleanup.ExitOf(ctx)}
 	p.hex = strings.ReplaceAll(p.guid, "-", "")
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		p.entries = append(p.entries, &queueEntry{path: path})
@@ -322,25 +324,17 @@ func (p *Place) Hold(ctx context.Context) (*Held, error) {
 // Leave deletes the znodes, even if their create request got no answer. It takes at most the session timeout.
 // If it cannot delete the znodes, it closes the session: orphaned znodes would block every client after them.
 func (p *Place) Leave() {
-	if !p.sent || p.c.Err() != nil {
+	if !p.sent {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), p.c.SessionTimeout())
-	defer cancel()
-	if len(p.Nodes()) == 0 {
-		if _, err := p.findUnacknowledged(ctx); err == nil && len(p.Nodes()) == 0 {
-			return
+	_ = cleanup.Run(p.c, p.exit, strings.Join(p.paths(), ", "), func(ctx context.Context) error { // a failure closes the session
+		if len(p.Nodes()) == 0 {
+			if _, err := p.findUnacknowledged(ctx); len(p.Nodes()) == 0 {
+				return err
+			}
 		}
-	}
-	deleteOrClose(ctx, p.c.Conn, p.Nodes())
-}
-
-// deleteOrClose deletes znodes or closes their session. If nodes is empty, the znodes could not be found, so
-// the session is closed.
-func deleteOrClose(ctx context.Context, c *ops.Conn, nodes []string) {
-	if len(nodes) == 0 || c.DeleteSurely(ctx, nodes...) != nil {
-		_ = c.Close() // the session expires even if this fails
-	}
+		return p.c.DeleteSurely(ctx, p.Nodes()...)
+	})
 }
 
 // errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its

@@ -100,7 +100,9 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 	case errors.Is(err, ops.ErrNoNode):
 		return lease.ErrDeleted
 	}
-	deleteOrClose(ctx, s.c, h.Nodes())
+	if s.c.DeleteSurely(ctx, h.Nodes()...) != nil {
+		_ = s.c.Close() // the session expires even if this fails
+	}
 	if unanswered {
 		return errMayHavePermit
 	}

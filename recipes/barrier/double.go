@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -66,7 +67,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 		if in {
 			return m, nil
 		}
-		m.withdraw()
+		m.withdraw(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -129,15 +130,11 @@ func members(names []string) []string {
 
 // withdraw deletes the znode of a member that was not let in, or closes the session if that fails, so
 // that other processes do not count it.
-func (m *Member) withdraw() {
+func (m *Member) withdraw(ctx context.Context) {
 	if m.node == "" || m.c.Err() != nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), m.c.SessionTimeout())
-	defer cancel()
-	if m.c.DeleteSurely(ctx, m.node) != nil {
-		_ = m.c.Close()
-	}
+	_ = cleanup.Run(m.c, cleanup.ExitOf(ctx), m.path, func(ctx context.Context) error { return m.c.DeleteSurely(ctx, m.node) })
 	m.node = ""
 }
 
@@ -146,7 +143,7 @@ func (m *Member) withdraw() {
 func (m *Member) Leave(ctx context.Context) error {
 	err := m.leave(ctx)
 	if err != nil && m.c.Err() == nil {
-		m.withdraw()
+		m.withdraw(ctx)
 	}
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)

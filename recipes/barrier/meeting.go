@@ -1,6 +1,7 @@
 package barrier
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
@@ -62,7 +64,7 @@ func (m *Meeting) Join(ctx context.Context, c *ops.Conn) error {
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
-	switch admitted, unknown := m.withdraw(c); {
+	switch admitted, unknown := m.withdraw(ctx, c); {
 	case admitted:
 		return nil // the round opened before this process could give up
 	case errors.Is(unknown, errMayBeCounted):
@@ -308,9 +310,18 @@ func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round 
 
 // withdraw deletes this process's znode and reports whether the process had already been admitted. If no
 // server replies, it closes the session, so that other processes do not keep counting this one.
-func (m *Meeting) withdraw(c *ops.Conn) (admitted bool, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
-	defer cancel()
+func (m *Meeting) withdraw(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
+	failed := cleanup.Run(c, cleanup.ExitOf(ctx), m.path, func(ctx context.Context) error {
+		if admitted, err = m.deleteNode(ctx, c); errors.Is(err, errMayBeCounted) {
+			return nil // the znode is already deleted
+		}
+		return err
+	})
+	return admitted, cmp.Or(err, failed)
+}
+
+// deleteNode sends the requests of withdraw.
+func (m *Meeting) deleteNode(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
 	retryable := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
 	err = ops.Retry(ctx, retryable, func() (err error) {
 		if err := m.findUnacknowledged(ctx, c); err != nil || m.node == "" {
@@ -327,9 +338,6 @@ func (m *Meeting) withdraw(c *ops.Conn) (admitted bool, err error) {
 	})
 	if err == nil || errors.Is(err, ops.ErrNoNode) {
 		return admitted, nil
-	}
-	if !errors.Is(err, errMayBeCounted) { // with errMayBeCounted, the znode is already deleted
-		_ = c.Close() // the session expires even if this fails
 	}
 	return false, err
 }

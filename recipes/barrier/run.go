@@ -45,7 +45,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 		return o, nil
 	}
 	if err != nil || o.Lost {
-		m.withdraw()
+		m.withdraw(ctx)
 		return o, err
 	}
 	ctx, cancel := await.Within(ctx, timeout, errtext.New(recipes.ErrWaitTimeout, "the other members have not finished in time"))
@@ -53,7 +53,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 	if err = m.reportEnd(ctx, round, m.failureVerdict(o, interrupted)); err == nil {
 		err = m.Leave(ctx)
 	} else {
-		m.withdraw()
+		m.withdraw(ctx)
 	}
 	switch {
 	case errors.Is(err, ops.ErrSessionExpired):

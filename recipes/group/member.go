@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/callback"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/internal/reread"
@@ -51,7 +52,7 @@ func (m *Member) Stay(ctx context.Context, c *ops.Conn, path string) error {
 	if err := ops.CheckPath(node); err != nil {
 		return &ops.Error{Op: "join", Path: node, Err: err}
 	}
-	defer m.leave(c, node)
+	defer m.leave(ctx, c, node)
 	for starting := true; ; {
 		err := m.awaitHealthy(ctx, starting)
 		if err == nil {
@@ -179,21 +180,18 @@ func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event)
 }
 
 // leave deletes the member's znode, or closes the session if that fails.
-func (m *Member) leave(c *ops.Conn, node string) {
-	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
-	defer cancel()
-	for c.Err() == nil {
-		stat, present, err := c.Exists(ctx, node)
-		if err == nil && present && stat.EphemeralOwner == c.SessionID() {
-			err = c.DeleteSurely(ctx, node)
+func (m *Member) leave(ctx context.Context, c *ops.Conn, node string) {
+	_ = cleanup.Run(c, cleanup.ExitOf(ctx), ops.Parent(node), func(ctx context.Context) error {
+		for {
+			stat, present, err := c.Exists(ctx, node)
+			if err == nil && present && stat.EphemeralOwner == c.SessionID() {
+				err = c.DeleteSurely(ctx, node)
+			}
+			if c.Err() != nil || !reread.ShouldRetry(ctx, err) {
+				return err
+			}
 		}
-		if err == nil {
-			return
-		}
-		if !reread.ShouldRetry(ctx, err) {
-			_ = c.Close()
-		}
-	}
+	})
 }
 
 // Presence is the lease for a command that runs while its process is a group member. It is never lost, since

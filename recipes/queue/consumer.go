@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/ops/wire"
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
@@ -292,7 +293,13 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 
 // Close removes the consumer from the queue of idle consumers. Closing the session has the same effect.
 func (k *Consumer) Close() {
-	ctx, cancel := context.WithTimeout(context.Background(), k.q.c.SessionTimeout())
-	defer cancel()
-	_ = k.idle.leave(ctx) // if this fails, the end of the session removes it
+	if k.idle.node == "" {
+		return
+	}
+	_ = cleanup.Run(k.q.c, k.idle.exit, k.q.path, func(ctx context.Context) error {
+		if err := k.idle.leave(ctx); k.idle.exit != nil {
+			return err
+		}
+		return nil // the caller may have other uses for the session, so a failure must not close it
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -23,6 +24,7 @@ type idleWaiter struct {
 	events     map[string]<-chan ops.Event // watches that have not fired yet, by path
 	wakeups    int                         // consecutive wakeups that found no item
 	noWatchdog bool
+	exit       *cleanup.Exit
 }
 
 // The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
@@ -116,6 +118,7 @@ func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 			if !l.noWatchdog {
 				_ = runner.Guard(l.q.c.Conn) // without a watchdog, killing this process blocks the next consumer until the session expires
 			}
+			l.exit = cleanup.ExitOf(ctx)
 			node, err := l.q.register(ctx, recipelayout.QueueIdle)
 			if err != nil {
 				return err

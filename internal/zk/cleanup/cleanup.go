@@ -1,0 +1,94 @@
+// Package cleanup limits how long a client tries to delete its ephemeral znodes after it stops waiting.
+package cleanup
+
+import (
+	"context"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/zk/leasetime"
+)
+
+// exitTimeout is how long an exiting process waits for the servers. It covers a leader election.
+const exitTimeout = leasetime.Failover + 2*time.Second
+
+// Conn is the part of *ops.Conn that [Run] needs.
+type Conn interface {
+	Err() error
+	Close() error
+	SessionTimeout() time.Duration
+}
+
+// Exit describes when a process is due to exit. A nil *Exit stands for a process that keeps running.
+type Exit struct {
+	Interrupted <-chan struct{} // closed when a signal arrives
+	Deadline    time.Time       // the end of the wait; zero if it has no limit
+
+	// OnAbandon is called if znodes under path are left to expire with the session.
+	OnAbandon func(path string, sessionTimeout time.Duration)
+}
+
+type exitKey struct{}
+
+// WithExit returns a context that carries exit.
+func WithExit(ctx context.Context, exit *Exit) context.Context {
+	return context.WithValue(ctx, exitKey{}, exit)
+}
+
+// ExitOf returns the Exit of ctx, or nil.
+func ExitOf(ctx context.Context) *Exit {
+	exit, _ := ctx.Value(exitKey{}).(*Exit)
+	return exit
+}
+
+// Run calls remove, which deletes the session's ephemeral znodes under path, and returns its error. remove
+// gets the session timeout, or only a few seconds once the process is due to exit. If it fails, Run closes
+// the session, because the znodes would otherwise block other clients for as long as the session lives.
+func Run(c Conn, exit *Exit, path string, remove func(context.Context) error) error {
+	if err := c.Err(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), c.SessionTimeout())
+	defer cancel()
+	if exit != nil {
+		go func() { // exits when ctx is done
+			exit.awaitDue(ctx)
+			await.Pause(ctx, exitTimeout)
+			cancel()
+		}()
+	}
+	err := remove(ctx)
+	unanswered := (err != nil && ctx.Err() != nil) || c.Err() != nil
+	if err != nil {
+		_ = c.Close() // the session expires even if this fails
+	}
+	if unanswered && exit.isDue() {
+		exit.OnAbandon(path, c.SessionTimeout())
+	}
+	return err
+}
+
+// awaitDue blocks until the process is due to exit or ctx is done.
+func (e *Exit) awaitDue(ctx context.Context) {
+	var expired <-chan time.Time
+	if !e.Deadline.IsZero() {
+		expired = time.After(time.Until(e.Deadline))
+	}
+	select {
+	case <-expired:
+	case <-e.Interrupted:
+	case <-ctx.Done():
+	}
+}
+
+func (e *Exit) isDue() bool {
+	if e == nil {
+		return false
+	}
+	select {
+	case <-e.Interrupted:
+		return true
+	default:
+		return !e.Deadline.IsZero() && time.Now().After(e.Deadline)
+	}
+}
