@@ -61,6 +61,21 @@ func isWriteOp(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
 }
 
+// outlastsSession reports whether the request can make a change that remains after the session is closed.
+func (r request) outlastsSession() bool {
+	isEphemeral := func(c *wire.CreateRequest) bool { return c.Flags&^wire.FlagSequential == wire.FlagEphemeral }
+	if !isWriteOp(r.op) {
+		return false
+	}
+	switch body := r.body.(type) {
+	case *wire.CreateRequest:
+		return !isEphemeral(body)
+	case *wire.MultiRequest:
+		return slices.ContainsFunc(body.Ops, func(op wire.MultiOp) bool { return op.Op != wire.OpCheck && !isEphemeral(&op.Create) })
+	}
+	return true
+}
+
 // do sends a request, retries it while that is safe, and returns the reply body.
 func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
 	err = c.withRetry(ctx, func(s *zkTransport) (err error) {
@@ -180,6 +195,9 @@ func (k *call) receive(ctx context.Context) (body []byte, err error) {
 		out := k.wait(ctx)
 		k.zxid = out.zxid
 		body, err = k.interpret(out)
+		if k.outlastsSession() {
+			session.WritesOf(ctx).Record(k.sent, MonotonicNow(), !errors.Is(err, ErrOutcomeUnknown))
+		}
 	}
 	k.trace(err)
 	return body, err

@@ -39,9 +39,10 @@ Exit codes:
 			}
 			return onPool(a, cmd, path, func(ctx context.Context, conn *ops.Conn) (err error) {
 				if all {
-					if ids, err = pool.CancelAll(ctx, conn, path); err == nil || len(ids) > 0 {
+					if ids, err = pool.CancelAll(ctx, conn, path); err == nil {
 						a.Notice(fmt.Sprintf("cancelled tasks: %d", len(ids)))
 					}
+					reportStop(ctx, a, cmd, err, len(ids), "task", "cancelled")
 				} else {
 					err = pool.Cancel(ctx, conn, path, ids)
 				}

@@ -44,6 +44,7 @@ too; 'queue dead --remove' deletes them. 'undo' cannot bring the items back.`,
 					return a.Print(entries(slices.DeleteFunc(all, func(e queue.Entry) bool { return e.State == queue.Taken }), false))
 				}
 				if c.Deleted, c.Kept, err = q.Clear(ctx); err != nil {
+					reportStop(ctx, a, cmd, err, c.Deleted, "item", "deleted")
 					return err
 				}
 				if c.Kept > 0 {

@@ -51,16 +51,11 @@ deleted.`,
 				if err != nil {
 					return err
 				}
-				for _, l := range letters {
-					switch {
-					case retry:
-						err = errors.Join(err, q.Revive(ctx, l)) // an unreadable letter does not stop the others
-					case drop:
-						err = errors.Join(err, q.Forget(ctx, l))
-					}
-				}
-				if err != nil || retry || drop {
-					return err
+				switch {
+				case retry:
+					return changeLetters(ctx, a, cmd, letters, q.Revive, "requeued")
+				case drop:
+					return changeLetters(ctx, a, cmd, letters, q.Forget, "deleted")
 				}
 				return a.Print(deadLetters(q, letters))
 			})
@@ -71,6 +66,23 @@ deleted.`,
 	cmd.Flags().BoolVar(&drop, "remove", false, "delete the letters")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "list the letters, and change nothing")
 	return cmd
+}
+
+// changeLetters applies change to each letter. An unreadable letter does not stop the others.
+func changeLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, queue.Letter) error, participle string) error {
+	var failed error
+	done := 0
+	for _, l := range letters {
+		err := change(ctx, l)
+		failed = errors.Join(failed, err)
+		if err == nil {
+			done++
+		} else if ctx.Err() != nil {
+			break
+		}
+	}
+	reportStop(ctx, a, cmd, failed, done, "letter", participle)
+	return failed
 }
 
 func deadLetters(q *queue.Queue, letters []queue.Letter) render.View {

@@ -10,7 +10,9 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -39,6 +41,9 @@ the same moment.`,
 					if err == nil {
 						all = append(all, statResult{Path: path, Stat: stat})
 					} else if err = failures.Add(err); err != nil {
+						if len(all) > 0 {
+							a.Warn(partial.Message(ctx, "touch", path, partial.Count(len(all), "znode", "touched"), err))
+						}
 						return err
 					}
 				}
@@ -55,5 +60,9 @@ func createIfMissing(ctx context.Context, conn *ops.Conn, path string) (ops.Stat
 	if _, err := conn.Create(ctx, path, nil, ops.CreateOptions{Parents: true}); err != nil && !errors.Is(err, ops.ErrNodeExists) {
 		return ops.Stat{}, err
 	}
-	return conn.Stat(ctx, path)
+	stat, err := conn.Stat(ctx, path)
+	if err != nil && ctx.Err() != nil { // a plain timeout would imply that nothing was written
+		err = &ops.Error{Op: "touch", Path: path, Err: errtext.New(ops.ErrOutcomeUnknown, "%v after the znode was created", context.Cause(ctx))}
+	}
+	return stat, err
 }

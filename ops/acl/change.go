@@ -21,7 +21,7 @@ const maxChangeAttempts = 100
 
 // Change applies edit to the ACLs of the znodes at paths. Each ACL version must equal version, unless that is
 // [ops.Any]. Missing znodes are skipped. If some ACLs cannot be changed, Change updates the rest and returns
-// [ops.Failures]. progress may be nil.
+// [ops.Failures]. After any other error, it returns the changes confirmed so far. progress may be nil.
 func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, edit Edit, progress ops.Progress) ([]Changed, error) {
 	var all []Changed
 	var failures ops.Failures
@@ -33,18 +33,21 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 		changes := make([]change, len(batch))
 		err = await.All(ctx, len(batch), func(ctx context.Context, i int) error {
 			changes[i] = change{path: batch[i], FoundACL: found[i]}
-			return changes[i].run(ctx, conn, version, edit)
+			err := changes[i].run(ctx, conn, version, edit)
+			changes[i].finished = err == nil
+			return err
 		})
-		if err != nil {
-			return all, err
-		}
 		for _, c := range changes {
 			switch {
+			case !c.finished:
 			case c.Err == nil:
 				all = append(all, Changed{List{c.path, c.Stat.Aversion, c.next}, c.ACL})
 			case !errors.Is(c.Err, ops.ErrNoNode):
 				failures = append(failures, &ops.Error{Op: "acl", Path: c.path, Err: c.Err})
 			}
+		}
+		if err != nil {
+			return all, err
 		}
 		if progress != nil {
 			progress.Set(len(all))
@@ -56,8 +59,9 @@ func Change(ctx context.Context, conn *ops.Conn, paths []string, version int32, 
 // change is the state of one ACL edit. Err is set if the edit fails for this znode.
 type change struct {
 	ops.FoundACL
-	path string
-	next []wire.ACL
+	path     string
+	next     []wire.ACL
+	finished bool // the edit was confirmed or rejected
 }
 
 // run applies edit with compare-and-set retries. It stores errors specific to this znode in c.Err and returns

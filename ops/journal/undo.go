@@ -29,6 +29,9 @@ type UndoOptions struct {
 	DryRun bool
 	// Part limits the undo to the subtrees that match a path or glob. The entry is then not marked as undone.
 	Part string
+	// OnRevert, if set, is called with the number of znodes each time some have been reverted. It may be
+	// called concurrently.
+	OnRevert func(znodes int)
 
 	// As in [backup.ImportOptions], for each subtree that is created.
 	MaxAdvance int64
@@ -38,6 +41,9 @@ type UndoOptions struct {
 // UndoWith is Undo with options. For a move between ensembles it checks both first, and deletes on one only
 // after it has created the znodes on the other.
 func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
+	if o.OnRevert == nil {
+		o.OnRevert = func(int) {}
+	}
 	entry, changes, err := j.read(id, true)
 	if err != nil {
 		return nil, err
@@ -158,7 +164,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 			trees = append(trees, tree)
 		}
 	}
-	if err := commit(ctx, c, writes); err != nil {
+	if err := commit(ctx, c, writes, o.OnRevert); err != nil {
 		return err
 	}
 	for _, tree := range trees {
@@ -166,7 +172,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 			return err
 		}
 	}
-	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }))
+	return revertUpdates(ctx, c, slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.now == nil || s.want == nil }), o.OnRevert)
 }
 
 // subtree adapts a list of create steps to [backup.Tree].
@@ -211,14 +217,20 @@ func restore(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) erro
 	if _, err := c.Stat(ctx, ops.Parent(tree.Root())); err != nil {
 		return err // an import would create the parent, and the journal does not know its ACL
 	}
-	_, err := backup.Apply(ctx, c, tree, backup.ImportOptions{MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage})
+	p, err := backup.NewPlan(ctx, c, tree, backup.ImportOptions{MaxAdvance: o.MaxAdvance, OnMessage: o.OnMessage})
+	if err != nil {
+		return err
+	}
+	err = p.Run(ctx)
+	created, _ := p.Written()
+	o.OnRevert(created)
 	return err
 }
 
 // revertUpdates restores the ACLs and data of existing znodes. The ACL is set first, because the current ACL
 // might expose the old data to more clients. Until the data is written, the ACL also includes the session's
 // identities, as in an import.
-func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step) error {
+func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func(int)) error {
 	acls, versions := make([][]wire.ACL, len(steps)), make([]int32, len(steps))
 	rewritten := make([]bool, len(steps))
 	var writes []wire.MultiOp
@@ -239,24 +251,28 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step) error {
 			}
 			stat, err := c.SetACL(ctx, s.Path, next, versions[i])
 			acls[i], versions[i] = next, stat.Aversion
+			if err == nil && !rewritten[i] {
+				onRevert(1)
+			}
 			return err
 		})
 	}
 	if err := setACLs(c.Identities()); err != nil {
 		return err
 	}
-	if err := commit(ctx, c, writes); err != nil {
+	if err := commit(ctx, c, writes, onRevert); err != nil {
 		return err
 	}
 	return setACLs(nil)
 }
 
 // commit applies writes in as few transactions as the servers accept.
-func commit(ctx context.Context, c *ops.Conn, writes []wire.MultiOp) error {
+func commit(ctx context.Context, c *ops.Conn, writes []wire.MultiOp, onCommit func(writes int)) error {
 	for _, batch := range c.Batches(writes) {
 		if err := c.Commit(ctx, batch); err != nil {
 			return err
 		}
+		onCommit(len(batch))
 	}
 	return nil
 }

@@ -2,9 +2,12 @@ package mutation
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
@@ -54,6 +57,12 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		changed, err = acl.Change(ctx, conn, selected, version, edit, bar)
 		bar.Stop()
 		if err := failures.AddAll(err); err != nil {
+			if len(selected) > 1 {
+				g.reportStop(ctx, c.subject, partial.Count(countModified(changed), "ACL", "changed"), err)
+			}
+			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // the default hint warns against repeating
+				return &failure.Failure{Op: g.Command, Err: err, Hint: "run the command again to finish; repeating an ACL change is safe"}
+			}
 			return err
 		}
 		c.draft = &journal.Draft{} // another client may have changed an ACL since it was saved
@@ -66,6 +75,16 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 	}
 	err = g.admitAndRun(c)
 	return changed, err
+}
+
+// countModified returns the number of ACLs that differ from their old entries.
+func countModified(changed []acl.Changed) (n int) {
+	for _, c := range changed {
+		if !slices.Equal(c.Old, c.Entries) {
+			n++
+		}
+	}
+	return n
 }
 
 func addACL(d *journal.Draft, path string, old, next []wire.ACL) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -37,8 +38,11 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	c.effect = fmt.Sprintf("--delete deletes %d znodes from %s", len(targets), g.Ensemble)
 	c.write = func(ctx context.Context, conn *ops.Conn) (err error) {
 		bar := g.Progress("deleted", len(targets))
-		defer bar.Stop()
 		deleted, err = conn.DeleteUnchanged(ctx, targets, ops.RemoveOptions{Progress: bar})
+		bar.Stop()
+		if partial.Aborted(err) && deleted > 0 {
+			g.reportStop(ctx, c.subject, partial.Count(deleted, "znode", "deleted"), err)
+		}
 		g.forgetUndeleted(c, c.draft, err)
 		return failures.AddAll(err)
 	}

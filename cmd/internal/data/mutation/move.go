@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -103,6 +104,14 @@ func (g *Gate) addRemoval(ctx context.Context, conn *ops.Conn, d *journal.Draft,
 
 func (g *Gate) deleteSource(ctx context.Context, source *backup.Move) error {
 	bar := g.writeProgress("deleted", source.Len())
-	defer bar.Stop()
-	return source.DeleteSource(ctx, bar.Show)
+	deleted := 0
+	err := source.DeleteSource(ctx, func(phase string, done int) {
+		deleted = max(deleted, done) // a retry counts from 0 again
+		bar.Show(phase, done)
+	})
+	bar.Stop()
+	if err != nil && deleted > 0 {
+		g.reportStop(ctx, source.Root(), partial.Count(deleted, "source znode", "deleted"), err)
+	}
+	return err
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
 	"github.com/zooctl/zooctl/ops/journal"
@@ -167,26 +168,13 @@ func (p *Plan) run(ctx context.Context, conn *ops.Conn) error {
 	p.started = true
 	err := p.plan.Run(ctx)
 	p.bar.Stop()
-	if p.g.DryRun == nil {
-		p.reportStop(err)
+	if created, changed := p.plan.Written(); partial.Aborted(err) && created+changed+p.pruned > 0 {
+		progress := fmt.Sprintf("%s: created %d, changed %d, deleted %d", Znodes(created+changed+p.pruned), created, changed, p.pruned)
+		p.g.reportStop(ctx, p.subject, progress, err)
 	}
 	p.g.forgetUndeleted(&p.change, p.draft, err)
 	p.discardIfRejected(ctx, conn, err)
 	return err
-}
-
-// reportStop reports the progress of a plan that was aborted and therefore prints no summary.
-func (p *Plan) reportStop(err error) {
-	created, changed := p.plan.Written()
-	if _, partial := errors.AsType[ops.Failures](err); err == nil || partial || created+changed+p.pruned == 0 {
-		return
-	}
-	atLeast := "at least "
-	if isRejection(err) && !errors.Is(err, ops.ErrNoServer) {
-		atLeast = ""
-	}
-	p.g.Notice(fmt.Sprintf("%s %s: stopped after %s%s: created %d, changed %d, deleted %d",
-		p.g.Command, p.subject, atLeast, Znodes(created+changed+p.pruned), created, changed, p.pruned))
 }
 
 // discardIfRejected removes the plan's journal entry if the servers rejected its first write.

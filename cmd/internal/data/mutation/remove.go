@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/find"
@@ -156,8 +157,8 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 		n := r.deleted - before
 		if err != nil {
 			r.bar.Stop()
-			if r.opts.Recursive && (n > 0 || ctx.Err() != nil) {
-				r.g.Notice(fmt.Sprintf("rm %s: %s", root, stoppedAfter(n, err)))
+			if r.deleted > 0 || (r.opts.Recursive && ctx.Err() != nil) {
+				r.g.reportStop(ctx, r.subject, partial.Count(r.deleted, "znode", "deleted"), err)
 			}
 			return err
 		}
@@ -209,8 +210,8 @@ func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) 
 	}
 	n, err := conn.DeleteUnchanged(ctx, targets, r.opts)
 	r.deleted += n
-	kept, partial := errors.AsType[ops.Failures](err)
-	if !partial {
+	kept, finished := errors.AsType[ops.Failures](err)
+	if !finished {
 		return false, err
 	}
 	var final ops.Failures
@@ -225,13 +226,4 @@ func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) 
 		}
 	}
 	return changed || len(final) == 0, final.OrNil()
-}
-
-// stoppedAfter describes how many znodes a failed removal deleted.
-func stoppedAfter(n int, err error) string {
-	atLeast := ""
-	if errors.Is(err, ops.ErrOutcomeUnknown) {
-		atLeast = "at least "
-	}
-	return fmt.Sprintf("stopped after %s%d znodes were deleted", atLeast, n)
 }

@@ -4,7 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
+	"sync/atomic"
 
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/journal"
 )
@@ -24,7 +27,16 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 			return err
 		})
 	}
-	c := &change{source: source, write: undo, draft: &journal.Draft{}} // UndoWith saves its own journal entry
+	write := func(ctx context.Context, conn *ops.Conn) error {
+		var reverted atomic.Int64
+		opts.OnRevert = func(znodes int) { reverted.Add(int64(znodes)) }
+		err := undo(ctx, conn)
+		if n := int(reverted.Load()); err != nil && n > 0 {
+			g.reportStop(ctx, strconv.Itoa(e.ID), partial.Count(n, "znode", "reverted"), err)
+		}
+		return err
+	}
+	c := &change{source: source, write: write, draft: &journal.Draft{}} // UndoWith saves its own journal entry
 	if changed := g.changedACLs(e); len(changed) > 0 {
 		dryRun := opts.DryRun
 		opts.DryRun = true

@@ -3,6 +3,7 @@ package transfer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -125,6 +126,13 @@ func (m *move) markCopied() error {
 func (m *move) finish(err error) error {
 	if err == nil && !m.opts.DryRun {
 		_ = m.record.remove() // a leftover record cannot match another subtree
+	}
+	if err != nil && m.record.Copied && !m.opts.DryRun {
+		target := m.to.Path
+		if m.to.Znode {
+			target = describe(m.to)
+		}
+		m.gate.Notice(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", target, m.from.Path))
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.begun || (ok && bad.Hint == moveElsewhere) {
 		return err

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/localfile"
@@ -26,11 +25,7 @@ func (m *move) toLocal(ctx context.Context) error {
 			})
 		}
 	}
-	err := m.gate.MoveOut(m.source, m.to.Path, store)
-	if err != nil && m.record.Copied && !m.opts.DryRun {
-		m.to.Notice(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", m.to.Path, m.source.Root()))
-	}
-	return err
+	return m.gate.MoveOut(m.source, m.to.Path, store)
 }
 
 // store writes a durable copy to the destination file or directory.

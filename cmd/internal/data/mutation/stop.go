@@ -1,0 +1,14 @@
+package mutation
+
+import (
+	"context"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/partial"
+)
+
+// reportStop tells the user how far a change got before it failed with err.
+func (g *Gate) reportStop(ctx context.Context, subject, progress string, err error) {
+	if g.DryRun == nil {
+		g.Notice(partial.Message(ctx, g.Command, subject, progress, err))
+	}
+}

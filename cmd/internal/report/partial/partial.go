@@ -1,0 +1,35 @@
+// Package partial tells the user how far a bulk command got before it was aborted.
+package partial
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Aborted reports whether err stopped a command before the end of its work. A command that returns
+// [ops.Failures] has tried every znode, and lists those that failed.
+func Aborted(err error) bool {
+	_, finished := errors.AsType[ops.Failures](err)
+	return err != nil && !finished
+}
+
+// Message describes the progress of a command that failed with err. progress starts with the number of
+// confirmed changes, which is only a lower bound if a write went unanswered.
+func Message(ctx context.Context, command, subject, progress string, err error) string {
+	if errors.Is(err, ops.ErrOutcomeUnknown) || session.WritesOf(ctx).AnyUnanswered() {
+		progress = "at least " + progress
+	}
+	return fmt.Sprintf("%s %s: stopped after %s", command, subject, progress)
+}
+
+// Count returns a phrase such as "1 item was deleted" or "2 items were deleted".
+func Count(n int, noun, participle string) string {
+	if n == 1 {
+		return fmt.Sprintf("1 %s was %s", noun, participle)
+	}
+	return fmt.Sprintf("%d %ss were %s", n, noun, participle)
+}

@@ -1,0 +1,65 @@
+package session
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// Writes tracks which of the writes sent with a context were answered. Retry loops and concurrent calls
+// often return the context's error in place of a write's, so the final error alone does not show whether an
+// interrupted command may have changed something. A nil *Writes tracks nothing.
+type Writes struct {
+	mu           sync.Mutex
+	unanswered   bool
+	unansweredAt time.Duration // when the client last gave up on a reply
+	continued    bool          // a write sent after that was answered
+}
+
+type writesKey struct{}
+
+// TrackWrites returns a context whose writes are tracked. [WritesOf] returns the tracker.
+func TrackWrites(ctx context.Context) context.Context {
+	return context.WithValue(ctx, writesKey{}, &Writes{})
+}
+
+// WritesOf returns the tracker of ctx, or nil.
+func WritesOf(ctx context.Context) *Writes {
+	w, _ := ctx.Value(writesKey{}).(*Writes)
+	return w
+}
+
+// Record adds a write that was pending from sent to finished, on a monotonic clock.
+func (w *Writes) Record(sent, finished time.Duration, answered bool) {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !answered {
+		w.unanswered, w.unansweredAt, w.continued = true, max(w.unansweredAt, finished), false
+	} else if sent > w.unansweredAt {
+		w.continued = true
+	}
+}
+
+// AnyUnanswered reports whether any write got no reply.
+func (w *Writes) AnyUnanswered() bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.unanswered
+}
+
+// InDoubt reports whether a write got no reply and the work has not written successfully since. Work that
+// continues to write has either found out what happened or safely repeated the write.
+func (w *Writes) InDoubt() bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.unanswered && !w.continued
+}
