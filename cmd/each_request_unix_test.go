@@ -169,7 +169,10 @@ func TestEachRequestOfEachCommandMayFail(t *testing.T) {
 	lines.SetLimit(8) // they mostly wait
 	for _, line := range faultLines {
 		lines.Go(func() error {
-			t.Run(strings.ReplaceAll(line.text, "/", ""), func(t *testing.T) { lab.sweep(t, line) })
+			t.Run(strings.ReplaceAll(line.text, "/", ""), func(t *testing.T) {
+				t.Run("faults", func(t *testing.T) { lab.sweep(t, line) })
+				t.Run("late replies", func(t *testing.T) { lab.sweepLateReplies(t, line) })
+			})
 			return nil
 		})
 	}

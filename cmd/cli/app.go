@@ -81,6 +81,8 @@ type line struct {
 	unsaved   *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
 	selectors *selector.Tally // match counts of the command's patterns and other selectors, or nil
 
+	timeoutUse *timeoutUse // nil without --timeout
+
 	departure        *subprocess.OfflineExit
 	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
 	service          bool      // waits for servers indefinitely
@@ -121,6 +123,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	root.SetArgs(a.wordsForCobra(root))
 	cmd, err := root.ExecuteContextC(token.WithLine(ctx, a.Line.parsed))
 	a.Line.cmd = cmd
+	a.warnIfOverran()
 	a.reportUnmatched(err)
 	a.explainEmptyResult(err)
 	a.findNearestPath(ctx, err)
@@ -158,12 +161,15 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkRepeatedFlags(cmd); err != nil {
 		return err
 	}
-	suggestWaitFlag(a, cmd)
+	cmd.SetContext(a.withExitCleanup(cmd))
 	if err := a.checkGlobs(cmd); err != nil {
 		return err
 	}
 	if err := a.checkUnknownEnsembles(cmd); err != nil {
 		return err
+	}
+	if cmd.Flags().Changed("timeout") && a.timeout > 0 && !a.Shell.Background { // a holder's parent has warned
+		a.Line.timeoutUse = &timeoutUse{inShell: a.Shell.InShell}
 	}
 	dryRun, _ := cmd.Flags().GetBool("dry-run") // false also if the command lacks the flag
 	if dryRun {

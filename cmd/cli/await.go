@@ -10,6 +10,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/cleanup"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -22,11 +24,20 @@ func (w *WaitFlag) Flag(cmd *cobra.Command) {
 	spec.WaitVar(cmd, (*time.Duration)(&w.Time))
 }
 
-// suggestWaitFlag prints a notice if --timeout was probably meant to limit the wait, as it does in flock(1).
-func suggestWaitFlag(a *App, cmd *cobra.Command) {
-	if cmd.Flags().Changed("timeout") && spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !cmd.Flags().Changed("try") {
-		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", time.Duration(a.timeout)))
+// withExitCleanup returns cmd's context, in which recipes spend little time on deleting their ephemeral
+// znodes once -w has run out or a signal has arrived. A shell keeps running, so its lines take the full time.
+func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
+	ctx := cmd.Context()
+	if !session.IsOneShot(Disposable(ctx, a)) { // the process outlives the command
+		return cleanup.WithExit(ctx, nil)
 	}
+	exit := &cleanup.Exit{Interrupted: ctx.Done(), OnAbandon: func(path string, sessionTimeout time.Duration) {
+		a.Notice(fmt.Sprintf("no server answers, so this process's znode under %s may remain until its session expires (session timeout %v)", path, sessionTimeout))
+	}}
+	if wait := spec.WaitOf(cmd); wait.Given {
+		exit.Deadline = a.Line.began.Add(wait.Limit)
+	}
+	return cleanup.WithExit(ctx, exit)
 }
 
 // minWait is the least time left for waiting after a slow connection, unless the user asked for less.

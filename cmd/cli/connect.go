@@ -14,9 +14,8 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
-	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/await"
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
+	"github.com/zooctl/zooctl/internal/zk/session"
 	"github.com/zooctl/zooctl/ops"
 )
 
@@ -100,6 +99,7 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	if err != nil {
 		return c, err
 	}
+	a.warnIfUnlimited(ctx)
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, usual)
 	if c.StartTimeout = a.startTimeout(t); c.StartTimeout > maxSilentWait {
 		c.Starting = outageReporter(a)
@@ -164,13 +164,13 @@ func (a *App) DoApart(ctx context.Context, adjust func(*ops.Config), f func(ctx 
 }
 
 func doWithin(a *App, cmd *cobra.Command, timeout time.Duration, f func(ctx context.Context, conn *ops.Conn) error) error {
-	ctx, cancel := await.Within(cmd.Context(), timeout, failure.ErrTimedOut)
+	ctx, cancel := a.withTimeLeft(session.TrackWrites(cmd.Context()), timeout)
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
-		return orTimeout(ctx, cmd, err)
+		return explainInterruption(ctx, cmd, err)
 	}
-	return orTimeout(ctx, cmd, addVersions(ctx, cmd, conn, f(ctx, conn)))
+	return explainInterruption(ctx, cmd, addVersions(ctx, cmd, conn, f(ctx, conn)))
 }
 
 // addVersions adds the expected and the actual version to a BadVersion error. The server's reply has neither.
@@ -185,23 +185,6 @@ func addVersions(ctx context.Context, cmd *cobra.Command, conn *ops.Conn, err er
 		return err
 	}
 	return &ops.Error{Op: bad.Op, Path: bad.Path, Err: fmt.Errorf("%w: the znode has version %d, not %s", bad.Err, stat.Version, wanted.Value)}
-}
-
-// WithTimeout returns ctx, limited by --timeout.
-func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return await.Within(ctx, time.Duration(a.timeout), failure.ErrTimedOut)
-}
-
-// orTimeout replaces err with a timeout error if ctx was cancelled by --timeout. ops.ErrOutcomeUnknown takes
-// precedence.
-func orTimeout(ctx context.Context, cmd *cobra.Command, err error) error {
-	if err == nil || !errors.Is(context.Cause(ctx), failure.ErrTimedOut) || errors.Is(err, ops.ErrOutcomeUnknown) {
-		return err
-	}
-	if bad, ok := errors.AsType[*ops.Error](err); ok {
-		return &Failure{Op: displayOp(cmd, bad), Path: bad.Path, Err: failure.ErrTimedOut}
-	}
-	return &Failure{Op: CommandName(cmd), Err: failure.ErrTimedOut}
 }
 
 func isSessionLost(conn *ops.Conn) bool {

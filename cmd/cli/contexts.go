@@ -46,7 +46,7 @@ func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err 
 	if err != nil {
 		a.Line.Target = line.Line.Target // for the hint
 	}
-	return server, orTimeout(ctx, cmd, err)
+	return server, explainInterruption(ctx, cmd, err)
 }
 
 // CompleteContexts offers the names of the contexts.

@@ -14,7 +14,7 @@ func (a *App) ClusterError(ctx context.Context, cmd *cobra.Command, name string,
 	if err == nil {
 		return nil
 	}
-	if err = orTimeout(ctx, cmd, err); errors.Is(err, failure.ErrTimedOut) {
+	if err = explainInterruption(ctx, cmd, err); errors.Is(err, failure.ErrTimedOut) {
 		return err
 	}
 	if _, ok := errors.AsType[*Failure](err); ok {

@@ -39,7 +39,6 @@ kills its workers ends up dead.`,
 			return cli.UsageErrorf(cmd, "-j must be at least 1")
 		}
 		warnOfPlaceholders(a, argv, replace, `"$ZOOCTL_TASK"`)
-		warnOfTimeout(a, cmd)
 		warnOfFFmpegStdin(a, argv, replace, streams)
 		if err := cmp.Or(checkReplace(cmd, replace, argv), checkStreams(cmd, streams)); err != nil {
 			return err

@@ -44,7 +44,6 @@ Exit codes:
 			return cli.UsageErrorf(cmd, "--tries must be at least 1")
 		}
 		warnOfPlaceholders(a, argv, opts.Placeholder, `"${ZOOCTL_QUEUE_NODE##*/}"`)
-		warnOfTimeout(a, cmd)
 		warnOfFFmpegStdin(a, argv, opts.Placeholder, opts.Streams)
 		if err := cmp.Or(checkReplace(cmd, opts.Placeholder, argv), checkStreams(cmd, opts.Streams)); err != nil {
 			return err

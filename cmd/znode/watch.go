@@ -63,9 +63,6 @@ Exit codes:
 			if err != nil {
 				return err
 			}
-			if cmd.Flags().Changed("timeout") {
-				a.Notice("watch: --timeout does not end a watch; --for TIME does")
-			}
 			w.paths, w.opts.HideKeepers = a.Paths(paths), true
 			for i, text := range w.opts.Ignore {
 				if w.opts.Ignore[i], err = ignorePattern(a, text); err != nil {

@@ -37,16 +37,19 @@ func MakeLatch(ctx context.Context, c *ops.Conn, path string, n int) (Latch, err
 }
 
 // Hit counts down the latch at path; the nth hit opens it. Hits with the same id count once, so a hit with an
-// unknown outcome is safe to retry.
+// unknown outcome is safe to retry. If Hit is cut short after the hit may have been counted, the error is
+// [ops.ErrOutcomeUnknown].
 func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	l := Latch{Path: path}
 	latch := c.Recipe(path)
+	mayHaveCounted := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		// The data of the parent is the only sign that it is a latch.
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
 		}
 		_, err := latch.Create(ctx, ops.Join(path, recipelayout.LatchHit+id), []byte(recipes.Who()), ops.CreateOptions{})
+		mayHaveCounted = mayHaveCounted || err == nil || errors.Is(err, ops.ErrOutcomeUnknown)
 		if err != nil && !errors.Is(err, ops.ErrNodeExists) {
 			return false, nil, err
 		}
@@ -57,6 +60,9 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 		l.Open = err == nil || errors.Is(err, ops.ErrNodeExists)
 		return l.Open, nil, err
 	})
+	if err != nil && mayHaveCounted && (ctx.Err() != nil || errors.Is(err, ops.ErrOverloaded)) {
+		err = &ops.Error{Op: "hit", Path: path, Err: errtext.New(errors.Join(ops.ErrOutcomeUnknown, err), "%v; the hit may have been counted", err)}
+	}
 	return l, err
 }
 

@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/zk/session"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// timeoutUse records what an invocation did with its --timeout flag. It exists only if the flag is on the
+// invocation's own command line, since an inherited timeout is meant for the commands that support it.
+type timeoutUse struct {
+	applied, warned atomic.Bool
+	inShell         bool // the invocation is a line of a shell
+}
+
+// timeoutKey marks a context that --timeout limits.
+type timeoutKey struct{}
+
+// WithTimeout returns ctx, limited by --timeout.
+func (a *App) WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return a.withTimeLeft(ctx, time.Duration(a.timeout))
+}
+
+// withTimeLeft is like WithTimeout for a command that has already spent part of its timeout.
+func (a *App) withTimeLeft(ctx context.Context, left time.Duration) (context.Context, context.CancelFunc) {
+	if use := a.Line.timeoutUse; use != nil {
+		use.applied.Store(true)
+	}
+	return await.Within(context.WithValue(ctx, timeoutKey{}, true), left, failure.ErrTimedOut)
+}
+
+// warnIfUnlimited prints a notice if the command is about to contact servers with a context that --timeout
+// does not limit.
+func (a *App) warnIfUnlimited(ctx context.Context) {
+	if a.Line.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
+		return
+	}
+	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") { // with --limit, the two flags were not confused
+		a.warnOfIgnoredTimeout()
+	}
+}
+
+// warnIfOverran prints a notice if the command never applied --timeout and took longer than that.
+func (a *App) warnIfOverran() {
+	if use := a.Line.timeoutUse; use != nil && !use.applied.Load() && time.Since(a.Line.began) > time.Duration(a.timeout) {
+		a.warnOfIgnoredTimeout()
+	}
+}
+
+// warnOfIgnoredTimeout prints the notice at most once, with the flag that the user probably meant.
+func (a *App) warnOfIgnoredTimeout() {
+	cmd, use, limit := a.Line.cmd, a.Line.timeoutUse, time.Duration(a.timeout)
+	isShell := a.Shell.InShell && !use.inShell // a shell applies the timeout to each of its lines
+	if isShell || use.warned.Swap(true) {
+		return
+	}
+	switch flags := cmd.Flags(); {
+	case spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // as in flock(1)
+		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
+	case isWorker(cmd) && !flags.Changed("limit"): // as in GNU parallel
+		a.Notice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
+	case spec.Has(cmd, spec.Watches) && flags.Lookup("for") != nil:
+		a.Notice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
+	default:
+		a.Notice(CommandName(cmd) + ": --timeout does not limit how long this command runs")
+	}
+}
+
+func isWorker(cmd *cobra.Command) bool { return cmd.Flags().Lookup("until-empty") != nil }
+
+// explainInterruption returns the error to report for work that failed with err, possibly because of
+// --timeout or a signal. An unanswered write takes precedence, because scripts retry after a timeout.
+func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) error {
+	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) {
+		return err
+	}
+	cause := context.Cause(ctx)
+	if session.WritesOf(ctx).InDoubt() {
+		cause = errtext.New(ops.ErrOutcomeUnknown, "%v; a write got no reply, so it may have been applied", cause)
+	} else if !errors.Is(cause, failure.ErrTimedOut) {
+		return err
+	}
+	if bad, ok := errors.AsType[*ops.Error](err); ok {
+		return &Failure{Op: displayOp(cmd, bad), Path: bad.Path, Err: cause}
+	}
+	return &Failure{Op: CommandName(cmd), Err: cause}
+}
