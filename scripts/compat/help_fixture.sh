@@ -1,4 +1,4 @@
-# What the examples of help speak of. $examples has those of one page.
+# Creates the znodes and files that the help examples use. $examples holds the examples of one help page.
 zooctl shell >/dev/null <<'END'
 create -p /app/config {"replicas":3,"level":"debug"}
 create /app/ready

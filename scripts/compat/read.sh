@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Prints what write.sh has left in $HOME, and then goes on with it. $RELEASES names the
-# release that has written it, and all earlier ones.
+# Prints the data that write.sh left in $HOME, and then continues to work with it. $RELEASES lists the release
+# that wrote the data and all earlier releases.
 set -uo pipefail
 cd "$HOME" || exit
-unset "${!ZOOCTL_@}" # no command may reach another ensemble than those of this script
+unset "${!ZOOCTL_@}" # keep the commands away from the user's own ensembles
 export TZ=UTC
 
 since() { [[ $RELEASES == *$1* ]]; }
 
-# run prints a command, its output and its status.
+# run prints a command, its output and its exit code.
 run() {
   echo "\$ $*"
   "$@"
@@ -71,7 +71,7 @@ recipes() {
   run zooctl semaphore run /semaphore --permits 2 --try -- echo permitted
 }
 
-# content prints the values and ACLs of a subtree, without the code that writes exports.
+# content prints the values and ACLs of a subtree without relying on the export code.
 content() {
   local path
   zooctl ls -R "$1" | while read -r path; do
@@ -93,7 +93,7 @@ trees() {
   run zooctl diff @tree.yaml /tree
   run zooctl plan folder /tree --prune
 
-  # Findings about the servers depend on the machine.
+  # Leave out the findings about the servers, which depend on the machine.
   run sh -c 'zooctl doctor /faults | grep /faults | cut -f 2,3'
   zooctl get /faults/large | zooctl create /faults/new -
   run sh -c 'zooctl doctor /faults --baseline baseline.json | grep /faults | cut -f 2,3'

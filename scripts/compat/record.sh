@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# Records what the program of a commit exports and stores, for the tests of this package:
-# record.sh COMMIT. Run it when a release is made, after adding its new formats to write.sh, and
-# to read.sh behind 'since COMMIT'. Then run 'make exports'.
-# It needs root, to store another host name than this machine's.
+# Records a release's Go API and stored data for the tests in this directory.
+#
+# Usage: record.sh COMMIT
+#
+# First add the release's new storage formats to write.sh, and to read.sh under 'since COMMIT'. If it extends the
+# 'cluster control' protocol, write a control.txt for it. Afterwards, empty api-allowed.txt and run 'make exports'.
+# The script needs root to keep this machine's host name out of the data.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 here=$PWD/scripts/compat
@@ -13,7 +16,7 @@ mkdir -p "$tmp/source" "$tmp/home" "$records/$1"
 grep -qx "$1" "$records/order.txt" || echo "$1" >>"$records/order.txt"
 touch "$records/$1/exceptions.txt" "$records/$1/changes.txt"
 
-# The API of the newest release contains that of all others.
+# The newest release's API includes the APIs of all earlier releases.
 git archive "$1" | tar -x -C "$tmp/source"
 go build -o "$tmp/api" ./scripts/compat/api
 (cd "$tmp/source" && "$tmp/api" declarations >"$records/api.txtar")

@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Leaves in $HOME what zooctl stores: a cluster that is down, the data of a server with a
-# snapshot, recipes in both, states of watches, a mirror, exports, folders, the undo journal, a
-# baseline of doctor, contexts and the shell's history.
-# record.sh runs it with the program of a release; read.sh reads all of it.
+# Fills $HOME with everything that zooctl stores: a stopped cluster, a server's data directory with a snapshot,
+# recipes in both, watch state files, a mirror, exports, unfinished moves, the undo journal, a doctor baseline,
+# contexts and the shell history. record.sh runs this script with a release's executable. read.sh reads the data.
 set -euo pipefail
 cd "$HOME"
-unset "${!ZOOCTL_@}" # no command may reach another ensemble than those of this script
+unset "${!ZOOCTL_@}" # keep the commands away from the user's own ensembles
 
 mkdir -p .config/zooctl
 cat >.config/zooctl/config.yaml <<'END'
@@ -14,7 +13,7 @@ contexts:
   prod: {servers: [127.0.0.1:1, 127.0.0.1:2], protected: true, auth: [digest:env:PASSWORD]}
 END
 
-# kill_a_push QUEUE leaves what a push has written before its items: a ticket, if the release has them.
+# kill_a_push QUEUE kills a push after it has written its ticket and before it writes its items.
 kill_a_push() {
   zooctl proxy --log trace --fault "lose-request create $1/entries/*" -- sh -c '
     zooctl queue push "$0" never &
@@ -86,7 +85,7 @@ trees() {
   head -c 110000 /dev/zero | zooctl create /faults/large -
   zooctl doctor /faults -o json >baseline.json || test $? = 1
 
-  # Each command leaves an entry in the undo journal. No write may follow them: undo would stop at it.
+  # Each command adds an entry to the undo journal. Keep them last, because read.sh undoes the newest entries.
   for name in removed changed moved undone; do zooctl cp /tree "/$name"; done
   zooctl rm -r /undone
   zooctl undo

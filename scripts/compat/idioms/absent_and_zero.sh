@@ -1,4 +1,4 @@
-# Paths that are not there yet or any more, and variables that are 0.
+# Missing or deleted paths, and arguments that are zero or negative.
 zooctl mirror /none empty --once
 zooctl create -p /app/motd hello; zooctl mirror /app conf --once; zooctl rm -r /app
 zooctl mirror /app conf --once --delete-extra

@@ -1,4 +1,4 @@
-# Backups, and files that follow znodes.
+# Backups, restores and mirrors.
 zooctl create -p /app/db/host db1; zooctl create /app/motd hello
 zooctl export /app >app.yaml
 zooctl export /app | gzip >app.yaml.gz

@@ -1,4 +1,4 @@
-# A context names the servers of a local cluster.
+# A context that points to a local cluster.
 unset ZOOCTL_SERVERS; zooctl cluster up -n 1 --ports 2181
 zooctl context add local --servers 127.0.0.1:2181; zooctl context use local
 zooctl exists /

@@ -1,4 +1,4 @@
-# Lines of a crontab, and steps of a deployment.
+# Crontab entries and deployment steps.
 zooctl lock run /locks/backup --try -- sh -c 'echo backup; exit 3'
 zooctl lock run /locks/backup -w 5 -- echo waited
 echo input | zooctl lock run /locks/backup -- cat

@@ -1,4 +1,4 @@
-# Work that goes through queues and pools.
+# Producers and consumers of queues and pools.
 zooctl queue push /todo first
 zooctl queue push /todo second
 zooctl queue push /todo report --id today

@@ -1,4 +1,4 @@
-# Searches in values of several lines, and in empty ones.
+# Searches in multiline and empty values.
 zooctl create -p /app/config $'{\n  "debug":\n    true\n}\n'; zooctl create /app/empty
 zooctl grep -l '(?s)debug.*true' /app
 zooctl grep -l '(?is)DEBUG.*TRUE' /app

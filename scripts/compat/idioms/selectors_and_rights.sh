@@ -1,4 +1,4 @@
-# One list of patterns for several trees, and an ACL that locks its author out, only get a warning.
+# A pattern without a match, or an ACL that locks out its author, must not make the command fail.
 zooctl create -p /app/config 1; zooctl export /app app.yaml; zooctl create -p /app/old/x 1
 zooctl apply app.yaml --prune --ignore /other/locks
 zooctl cp /app /tmp/app --ignore '/**/tmp'

@@ -1,4 +1,4 @@
-# One znode is the state and its lock.
+# One znode both stores a value and serves as the lock for it.
 zooctl create /state
 zooctl lock run /state -- zooctl set /state done
 zooctl ls /state

@@ -1,4 +1,4 @@
-# Names of certificates have stars.
+# The names of wildcard certificates contain a literal asterisk.
 zooctl barrier set '/renew/*.example.com'; zooctl barrier set /renew/www.example.com
 zooctl barrier clear '/renew/*.example.com'
 zooctl barrier wait '/renew/*.example.com' -w 0

@@ -1,4 +1,4 @@
-# A barrier and a latch of one program hold the other back until it is time.
+# A barrier or latch created by one version blocks the other until it opens.
 "$A" barrier set /gate
 exits 75 "$B" barrier wait /gate -w 0
 "$B" barrier clear /gate
@@ -11,7 +11,7 @@ exits 75 "$B" latch wait /latch -w 0
 "$B" latch hit /latch --id second
 "$A" latch wait /latch -w 0
 
-# The two meet, round after round, and leave together.
+# Both versions enter and leave a double barrier together, for several rounds.
 for round in 1 2; do
   "$A" barrier enter /meet -n 2 -w 90s & other=$!
   "$B" barrier enter /meet -n 2 -w 90s

@@ -1,4 +1,4 @@
-# Each program goes on from the number of the other.
+# Each version continues from the other's value.
 for format in text int32 int64; do
   "$A" counter add "/$format" 41 --format "$format"
   prints 42 "$B" counter add "/$format" --format "$format"

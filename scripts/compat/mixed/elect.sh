@@ -1,4 +1,4 @@
-# One leads at a time. The other program sees the leader, asks it to resign, and follows it.
+# There is one leader at a time. The other version sees the leader, asks it to resign, and takes over.
 "$A" elect run /e --id a -- "${busy[@]}" a & leader=$!
 await '[ -s a.began ]'
 prints a "$B" elect who /e

@@ -1,4 +1,4 @@
-# Each program restores what the other has written below a chroot, which only some of them record.
+# Each version imports what the other exported under a chroot. Only some releases record the chroot.
 since 5b216d0 || exit 0
 "$A" create -p /app/db $'x\xe2\x80\xaey'
 for copy in app.yaml app.json; do

@@ -1,4 +1,4 @@
-# Each program sees the members of the other, with their data, and respects their ids.
+# Each version sees the other's members and their data, and respects their IDs.
 "$A" group join /g a --data 10.0.0.7:80 -- "${busy[@]}" a & member=$!
 "$B" group wait /g -n 1 -w 90s
 prints $'a\nb' "$B" group join /g b -- "$A" group ls /g

@@ -1,12 +1,12 @@
-# What the scripts of this folder share. $A and $B are two programs: a release and today's, in either order.
+# Functions for the scripts in this directory. $A and $B are a release and the current build, in either order.
 set -eEuo pipefail
 trap 'echo "${BASH_SOURCE[0]}:$LINENO failed: $BASH_COMMAND" >&2' ERR
 trap 'touch ended; for job in $(jobs -p); do kill "$job" 2>/dev/null || true; done; wait' EXIT
 
-# since COMMIT holds if the release is that one or a later one.
+# since COMMIT succeeds if the release is COMMIT or later.
 since() { [[ $RELEASES == *$1* ]]; }
 
-# prints TEXT CMD… wants the status 0, and TEXT on stdout.
+# prints TEXT CMD… asserts that CMD succeeds and prints TEXT.
 prints() {
   local got
   got=$("${@:2}")
@@ -15,7 +15,7 @@ prints() {
   exit 1
 }
 
-# exits STATUS CMD…
+# exits CODE CMD… asserts that CMD exits with CODE.
 exits() {
   local got=0
   "${@:2}" || got=$?
@@ -24,7 +24,7 @@ exits() {
   exit 1
 }
 
-# await CONDITION evaluates it until it holds.
+# await CONDITION polls until CONDITION is true.
 await() {
   local limit=$((SECONDS + 90))
   until eval "$1"; do
@@ -33,8 +33,8 @@ await() {
   done
 }
 
-# "${busy[@]}" NAME is a job that writes its fence to NAME.began, and runs until NAME.go exists or SIGTERM comes.
+# "${busy[@]}" NAME is a job that writes its fencing token to NAME.began. It exits on SIGTERM or when NAME.go exists.
 busy=(sh -c 'trap "exit 0" TERM; echo "${ZOOCTL_FENCE:-0}" >"$0.began"; until [ -e "$0.go" ] || [ -e ended ]; do sleep 0.05; done')
 
-# "${record[@]}" is a job that adds its stdin to the file got, with a | after it and a $ for each newline.
+# "${record[@]}" is a job that appends its stdin and a "|" to the file "got". Newlines are written as "$".
 record=(sh -c 'echo "$(tr "\n" "$")|" >>got')

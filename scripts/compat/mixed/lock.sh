@@ -1,4 +1,4 @@
-# A holder keeps the other program out, is seen and asked by it, and hands over with a smaller fence.
+# A holder excludes the other version, which can list it and ask it to release. The fencing token increases.
 "$A" lock run /l -- "${busy[@]}" a &
 await '[ -s a.began ]'
 exits 75 "$B" lock run /l --try -- true
@@ -15,34 +15,34 @@ await '[ -e asked ]'
 "$B" lock ask /asked
 wait "$holder"
 
-# Readers share, and keep a writer out.
+# Readers share the lock and exclude a writer.
 "$A" lock run /r --shared -- "${busy[@]}" reader &
 await '[ -s reader.began ]'
-if since 5b216d0 || [ "$B" = zooctl ]; then # the first release takes the znode for kazoo for a writer's, and waits
+if since 5b216d0 || [ "$B" = zooctl ]; then # the first release mistakes the kazoo marker for a writer, and waits
   "$B" lock run /r --shared --try -- true
 fi
 exits 75 "$B" lock run /r --try -- true
 
-# A job's own zooctl may be of the other version.
+# A job may call a different zooctl version than the one that holds its lock.
 if since 5b216d0; then "$A" lock run /fenced -- "$B" lock check; fi
 "$A" lock run /fenced -- "$B" create --fenced /written
 
 if since 37b91ebb; then
-  # Both programs add to one history, and read all of it.
+  # Both versions append to the same history and read all of it.
   "$A" lock run /h --history 2 -- true
   exits 4 "$B" lock run /h --history 2 -- sh -c 'exit 4'
   prints $'"ok"\n"failed"' eval '"$A" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
   exits 5 "$A" lock run /h --history 2 -- sh -c 'exit 5'
   prints $'"failed"\n"failed"' eval '"$B" lock ls /h --history -o json | grep -oE "\"(ok|failed)\""'
 
-  # A value that one program has set under the znode's own lock outlasts the other's turn.
+  # A value that one version stores in the lock's znode survives when the other takes the lock.
   "$A" lock run /kept -- "$A" set /kept value
   "$B" lock run /kept --try -- true
   prints value "$B" get /kept
 fi
 
 if since 5b216d0; then
-  # One program checks and releases what the other holds for a script.
+  # One version checks and releases a lock that the other holds for a script.
   lock=$("$A" lock hold /held --pid $$)
   eval "$lock"
   "$B" lock check

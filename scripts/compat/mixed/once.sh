@@ -1,4 +1,4 @@
-# What one program has done, the other does not do again. What has failed, it does.
+# A job that succeeded under one version is skipped by the other. A failed job runs again.
 check() {
   exits 1 "$A" lock run "$@" -- false
   prints first "$B" lock run "$@" -- echo first
@@ -11,11 +11,11 @@ if since 5b216d0; then
   check /once-b /once-a --once
 fi
 
-# The record of an earlier period, by any release, gives way.
+# A record from an earlier period does not block the job, whichever release wrote it.
 "$A" create /late-a.done '{"began":"2001-02-03T04:05:06Z","who":"db1:7"}'
 check /late-a /late-b --once-per 24h
 
-# Jobs that share their first lock stay apart where both programs can tell them apart.
+# Jobs that share their first lock have separate records if both versions support that.
 if since 44c269e; then
   check /shared /x --once-per 24h
   check /shared --once-per 24h

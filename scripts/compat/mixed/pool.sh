@@ -1,6 +1,6 @@
-# The dispatcher of one program gives tasks to a worker of the other, which gets what was submitted.
+# One version's dispatcher assigns tasks to the other's worker, which receives the submitted payloads.
 line='$'
-since 5b216d0 || line='' # the first release has no lines
+since 5b216d0 || line='' # the first release does not preserve line endings
 
 "$A" pool init /p --tries 2
 "$A" pool submit /p second --id second --tags b --priority 1 --after "$("$B" pool submit /p first --tags b)"
@@ -12,7 +12,7 @@ prints $'first|\nsecond|\n'"third$line|" cat got
 "$A" pool drain /p b
 wait "$b"
 
-# The settings, results and requests of one are understood by the other.
+# Each version understands the other's settings, results and requests.
 "$B" pool submit /p bad --id bad
 exits 1 "$B" pool wait /p bad -w 90s
 prints $'1\n2' cat tries
@@ -23,7 +23,7 @@ exits 1 "$A" pool wait /p never -w 90s
 "$B" pool drain /p a
 wait "$a"
 
-# A worker of one program gives up its reserve when the dispatcher of the other has an urgent task.
+# One version's worker returns its reserved task when the other's dispatcher has an urgent one.
 seq 6 | "$A" pool submit /u --lines --tags b >/dev/null
 "$A" pool worker /u --name a -- false & a=$!
 "$B" pool worker /u --name b --tags b --may-lead=false -- sh -c 'echo "$ZOOCTL_TASK" >>order; until [ -e go ] || [ -e ended ]; do sleep 0.05; done' & b=$!

@@ -1,6 +1,6 @@
-# A worker gets the bytes that the other program has pushed, in order, and a line with its newline.
+# A worker receives exactly what the other version pushed, in order. A line keeps its newline.
 line='$'
-since 5b216d0 || line='' # the first release has no lines
+since 5b216d0 || line='' # the first release does not preserve line endings
 
 for layout in kazoo kazoo-queue curator qn; do
   printf 'one\ntwo\n' | "$A" queue push "/$layout" --layout "$layout" --lines
@@ -11,7 +11,7 @@ for layout in kazoo kazoo-queue curator qn; do
   rm got
 done
 
-# Ids, priorities and delays.
+# IDs, priorities and delays.
 "$A" queue push /q once --id job
 "$B" queue push /q twice --id job
 "$A" queue push /q urgent --priority 1
@@ -22,12 +22,12 @@ echo delayed | "$A" queue push /q --lines --delay 100ms
 prints $'urgent|\nonce|\n'"delayed$line|" cat got
 rm got
 
-# The ticket of a push that was killed is in nobody's way.
+# The ticket of a killed push blocks neither version.
 "$A" create /q/pushing/ticket-2001-01-01-KILLED
 "$B" queue push /q after
 prints after "$A" queue pop /q
 
-# A push that has lost its reply finds out that it was applied, while the other program pushes and pops.
+# A push whose reply was lost detects that it was applied, while the other version pushes and pops.
 if since 37b91ebb; then
   "$A" queue push /lost first
   zooctl proxy --log trace --fault 'lose-reply create /**/lost/entries/* once' -- "$A" queue push /lost second & pusher=$!
@@ -38,7 +38,7 @@ if since 37b91ebb; then
   prints 2 "$B" queue len /lost
 fi
 
-# A claim holds, and a dead letter comes back as what it was.
+# Each version respects the other's claims. A retried dead letter keeps its content.
 "$A" queue push /claimed item
 "$A" queue work /claimed --until-empty -- "${busy[@]}" a &
 await '[ -s a.began ]'

@@ -1,4 +1,4 @@
-# Both programs count the permits of both.
+# Each version counts the other's permits.
 "$A" semaphore run /s --permits 2 -- "${busy[@]}" a &
 "$B" semaphore run /s --permits 2 -- "${busy[@]}" b &
 await '[ -s a.began ] && [ -s b.began ]'
@@ -8,7 +8,7 @@ await '[ "$("$A" semaphore ls /s | grep -cE "holds|waits")" = 3 ]'
 touch a.go
 wait "$waiter"
 
-# Every release respects a permit that belongs to no process.
+# Every release respects a permit that is not tied to a process.
 zooctl semaphore take /taken --id web1 --permits 1
 exits 75 "$B" semaphore run /taken --permits 1 --try -- true
 if since 44c269e; then

@@ -1,4 +1,4 @@
-# Both programs divide the keys in the same way: each key gets an owner, and never has two.
+# Both versions assign keys in the same way, so each key gets exactly one owner.
 mkdir owners
 own='trap "rm -r owners/$ZOOCTL_KEY; exit" TERM
 mkdir "owners/$ZOOCTL_KEY" || { touch overlap; exit 1; }
