@@ -103,6 +103,29 @@ trees() {
   IDENTITY=ann:pw run zooctl --context added rm /lines
 }
 
+moves() {
+  local name
+  for name in copying deleting; do
+    run zooctl mv "/moves/$name" "/moves/$name-moved"
+    run content "/moves/$name-moved"
+  done
+  run zooctl ls /moves
+  run ls .local/state/zooctl/moves
+}
+
+# recorded_source ARG… runs zooctl under another chroot, and prints the recorded servers that its warning names.
+recorded_source() {
+  zooctl -z 127.0.0.1:24181/elsewhere "$@" 2>&1 >/dev/null | grep -oF "$ZOOCTL_SERVERS"
+}
+
+sources() {
+  zooctl create -p /elsewhere/znodes/text other >/dev/null
+  cp -R mirrored mirrored-copy
+  cp watched watched-copy
+  run recorded_source mirror /znodes mirrored-copy --once
+  run recorded_source watch -r /znodes --values --state watched-copy --count 1
+}
+
 run zooctl cluster ls
 zooctl cluster up kept >/dev/null || exit
 run zooctl cluster env kept
@@ -113,6 +136,10 @@ if since 44c269e; then
   run zooctl import queue.jsonl.gz /from-queue -o json
   run zooctl queue push /from-queue last
   run zooctl queue work /from-queue --until-empty -- sh -c 'cat; echo "|"'
+fi
+if since 77963e77; then
+  moves
+  sources
 fi
 run zooctl create -s /znodes/sequence-
 run sh -c 'zooctl watch -r /znodes --values --state watched --count 1 | cut -f 2-'

@@ -13,8 +13,11 @@ records=$PWD/testdata/released
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 mkdir -p "$tmp/source" "$tmp/home" "$records/$1"
+previous=$(tail -n 1 "$records/order.txt")
 grep -qx "$1" "$records/order.txt" || echo "$1" >>"$records/order.txt"
-touch "$records/$1/exceptions.txt" "$records/$1/changes.txt"
+for list in changes.txt exceptions.txt; do # a new list starts with the header that documents its format
+  [ -e "$records/$1/$list" ] || sed '/^#/!Q' "$records/$previous/$list" >"$records/$1/$list"
+done
 
 # The newest release's API includes the APIs of all earlier releases.
 git archive "$1" | tar -x -C "$tmp/source"

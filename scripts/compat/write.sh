@@ -67,6 +67,16 @@ recipes() {
   zooctl set /znodes/text 'größer als vorher'
 }
 
+# interrupt_move NAME RULE starts moving /moves/NAME and makes it fail. The small buffer forces several transactions.
+# The source then changes, so the move can only be finished with the help of its record.
+interrupt_move() {
+  local child
+  for child in a b c d e f; do zooctl create -p "/moves/$1/$child" "$(printf '%300s' "$child")"; done
+  zooctl proxy --quiet --fault "$2" -- zooctl mv "/moves/$1" "/moves/$1-moved" --maxbuffer 2k && exit 1
+  zooctl exists "/moves/$1-moved/a"
+  zooctl set "/moves/$1/a" changed
+}
+
 trees() {
   zooctl create -p /tree/json '{"replicas":3}'
   zooctl create /tree/json/below 007
@@ -100,6 +110,8 @@ trees() {
 
 zooctl cluster up kept -n 3 --ports 24181,24182,24183
 recipes
+interrupt_move copying 'error NoAuth create /moves/copying-moved/f'
+interrupt_move deleting 'error NoAuth delete /moves/deleting/a'
 trees
 zooctl watch -r /znodes --values --state watched --for 1ms
 zooctl mirror /znodes mirrored --once
