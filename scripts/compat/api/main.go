@@ -4,6 +4,7 @@
 //	names         one line per exported name
 //	declarations  a txtar archive of the packages without function bodies, for apidiff
 //	uses          a Go file that uses every exported name
+//	compare DIR   the fields and methods that were removed or changed since the version of the module in DIR
 package main
 
 import (
@@ -21,15 +22,24 @@ import (
 )
 
 func main() {
-	describe := map[string]func([]loadedPackage) ([]byte, error){"names": names, "declarations": declarations, "uses": uses}
-	if len(os.Args) != 2 || describe[os.Args[1]] == nil {
-		fmt.Fprintln(os.Stderr, "usage: api names|declarations|uses")
+	var describe func([]loadedPackage) ([]byte, error)
+	switch args := os.Args[1:]; {
+	case len(args) == 1:
+		describe = map[string]func([]loadedPackage) ([]byte, error){"names": names, "declarations": declarations, "uses": uses}[args[0]]
+	case len(args) == 2 && args[0] == "compare":
+		describe = func(current []loadedPackage) ([]byte, error) {
+			released, err := load(args[1])
+			return compare(released, current), err
+		}
+	}
+	if describe == nil {
+		fmt.Fprintln(os.Stderr, "usage: api names|declarations|uses|compare DIR")
 		os.Exit(64)
 	}
 	var text []byte
-	packages, err := load()
+	packages, err := load(".")
 	if err == nil {
-		text, err = describe[os.Args[1]](packages)
+		text, err = describe(packages)
 	}
 	if err == nil {
 		_, err = os.Stdout.Write(text)
@@ -81,10 +91,10 @@ type loadedPackage struct {
 	importer types.Importer
 }
 
-// load loads the module's public packages from the compiler's export data.
-func load() ([]loadedPackage, error) {
+// load loads the public packages of the module in root from the compiler's export data.
+func load(root string) ([]loadedPackage, error) {
 	list := exec.Command("go", "list", "-deps", "-export", "-f", "{{.ImportPath}}\t{{.Export}}\t{{.Name}}\t{{if .Module}}{{if .Module.Main}}{{.Module.Path}}{{end}}{{end}}", "./...")
-	list.Stderr = os.Stderr
+	list.Dir, list.Stderr = root, os.Stderr
 	out, err := list.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
