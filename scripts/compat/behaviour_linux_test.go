@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -36,9 +37,9 @@ func byDay(share float64) float64 {
 	return share
 }
 
-// TestBehaviour runs the last release and today's program on the same inputs, and compares each status and stdout,
-// and the znodes and files afterwards. What is said on stderr is for people, and may change. Today's program must
-// also pass the checks of the scripts of every release.
+// TestBehaviour runs the last release and the current program on the same inputs. It compares each command's status
+// and stdout, and the final znodes and files. Messages may be reworded, but a silent success must stay silent, and a
+// command may send at most twice as many requests. The current program must also pass every release's scripts.
 func TestBehaviour(t *testing.T) {
 	if os.Getenv(inSandbox) != "" {
 		runJob(t)
@@ -57,6 +58,10 @@ func TestBehaviour(t *testing.T) {
 		Old: built(t, string(last)), New: built(t, *newCommit), Changes: readFile(t, last.file("changes.txt")),
 		Seed: *seed, Rounds: *rounds, Variants: *varyShare,
 	}
+	unused, err := parseChanges(base.Changes)
+	must(t, err)
+	var mu sync.Mutex // guards unused and finished
+	planned, finished := 0, 0
 	known := newKnownScripts(t)
 	var running errgroup.Group
 	running.SetLimit(8) // an input mostly waits
@@ -74,15 +79,25 @@ func TestBehaviour(t *testing.T) {
 			if isNew := known.add(in); !j.Compare && !isNew {
 				continue
 			}
+			planned++
 			running.Go(func() error {
 				t.Run(string(r)+"/"+in.Name, func(t *testing.T) {
 					log, passed := j.run(t)
 					if t.Log(log); !passed {
 						t.Fail()
 					}
+					mu.Lock()
+					defer mu.Unlock()
+					unused, finished = unusedIn(log, unused), finished+1
 				})
 				return nil
 			})
+		}
+	}
+	must(t, running.Wait())
+	if *inputShare >= 1 && *varyShare >= 1 && finished == planned { // -run and -skip can leave inputs out
+		for _, c := range unused {
+			t.Errorf("%s:%d: the entry accepts no difference; remove it, or add an idiom that shows the change", last.file("changes.txt"), c.line)
 		}
 	}
 }
@@ -93,9 +108,36 @@ func TestAKnownBreakIsFound(t *testing.T) {
 	if log, passed := j.run(t); passed || !strings.Contains(log, "$ zooctl grep") || strings.Contains(log, "$ zooctl create") {
 		t.Errorf("want a failure for grep alone, got:%s", log)
 	}
-	j.Changes = "A reason.\n    zooctl grep\n"
-	if log, passed := j.run(t); !passed {
+	j.Changes = "Used.\n    $ zooctl grep\n    status:\n    - 0\n    + 1\n    stdout:\n    - /a\n\n" +
+		"Unused.\n    $ zooctl create\n    status:\n    - 0\n    + 1\n"
+	log, passed := j.run(t)
+	if !passed {
 		t.Errorf("the listed difference fails:%s", log)
+	}
+	changes, err := parseChanges(j.Changes)
+	must(t, err)
+	if !slices.Equal(unusedIn(log, changes), changes[1:]) {
+		t.Errorf("want only the second entry to be unused:%s", log)
+	}
+}
+
+// TestRegressionsOutsideStdoutAreFound compares two releases whose differences show only on a terminal, on stderr
+// or in the request count.
+func TestRegressionsOutsideStdoutAreFound(t *testing.T) {
+	j := jobOf(t, "37b91ebb", "77963e77")
+	all := idioms(t)
+	for name, reports := range map[string][]string{
+		"idioms/interrupted_job": {"variant: on a terminal\n"},
+		"idioms/idle_locks":      {"stderr:\n", "requests:\n"},
+	} {
+		j.Input = all[slices.IndexFunc(all, func(in input) bool { return in.Name == name })]
+		j.Rounds = 1
+		log, passed := j.run(t)
+		for _, want := range reports {
+			if passed || !strings.Contains(log, want) {
+				t.Errorf("%s: want a failure with %q, got:%s", name, want, log)
+			}
+		}
 	}
 }
 

@@ -75,24 +75,31 @@ func answers(text string) [][]string {
 
 // same reports whether got says at least what want says.
 func same(want, got string) bool {
+	if want == got {
+		return true
+	}
 	var w, g any
 	trim := func(line string) []byte { return []byte(strings.TrimSuffix(line, ",")) }
 	if json.Unmarshal(trim(want), &w) != nil || json.Unmarshal(trim(got), &g) != nil {
-		return want == got
+		return false
 	}
-	return covers(w, g)
+	return covers(w, g, reflect.DeepEqual)
 }
 
-func covers(want, got any) bool {
-	object, ok := want.(map[string]any)
-	if !ok {
-		return reflect.DeepEqual(want, got)
-	}
-	other, ok := got.(map[string]any)
-	for key, value := range object {
-		if v, there := other[key]; !there || !covers(value, v) {
-			return false
+// covers reports whether the JSON value got equals want, apart from additional fields. equal compares scalars.
+func covers(want, got any, equal func(want, got any) bool) bool {
+	switch want := want.(type) {
+	case map[string]any:
+		object, ok := got.(map[string]any)
+		for key, value := range want {
+			if v, there := object[key]; !there || !covers(value, v, equal) {
+				return false
+			}
 		}
+		return ok
+	case []any:
+		list, ok := got.([]any)
+		return ok && slices.EqualFunc(want, list, func(w, g any) bool { return covers(w, g, equal) })
 	}
-	return ok
+	return equal(want, got)
 }

@@ -2,8 +2,8 @@ package compat
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -27,39 +27,59 @@ func differences(old, now *result) (all []difference) {
 			d.now += f.text
 		}
 	}
-	return slices.DeleteFunc(all, func(d difference) bool {
-		return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), same)
-	})
+	isHarmless := func(d difference) bool {
+		switch {
+		case d.what != "status" && (old.statusOnly || now.statusOnly):
+			return true
+		case d.what != "stderr" && d.what != "requests":
+			return slices.EqualFunc(strings.Split(d.old, "\n"), strings.Split(d.now, "\n"), same)
+		}
+		// A command whose status has changed does different work, and the status is reported already.
+		if status := all[index[subject{d.n, d.command, "status"}]]; status.old != status.now {
+			return true
+		}
+		if d.what == "stderr" {
+			return d.old != "" || d.now == ""
+		}
+		before, errBefore := strconv.Atoi(d.old)
+		after, errAfter := strconv.Atoi(d.now)
+		return errBefore != nil || errAfter != nil || after <= 2*before
+	}
+	return slices.DeleteFunc(slices.Clone(all), isHarmless)
 }
 
-// isAmong reports whether another round has the difference too, with the same result of the release.
+// isAmong reports whether another round has the difference too, with the same result for the release. Request counts
+// may vary between rounds, because batching depends on timing.
 func (d difference) isAmong(others []difference) bool {
-	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && o.old == d.old })
+	return slices.ContainsFunc(others, func(o difference) bool { return o.subject == d.subject && (o.old == d.old || d.what == "requests") })
 }
 
-// follows reports whether cause is a status that explains d: the output of its command, or the state at the end.
-func (d difference) follows(cause difference) bool {
-	return cause.what == "status" && (d.n == cause.n || d.n == 0) && d.what != "status"
+// lines returns the removed and the added lines. A line that has moved appears in both.
+func (d difference) lines() (removed, added []string) {
+	rest := slices.Collect(strings.Lines(d.now))
+	for line := range strings.Lines(d.old) {
+		i := slices.IndexFunc(rest, func(other string) bool {
+			return strings.HasSuffix(line, "\n") == strings.HasSuffix(other, "\n") && same(strings.TrimSuffix(line, "\n"), strings.TrimSuffix(other, "\n"))
+		})
+		if i < 0 {
+			removed = append(removed, line)
+		} else {
+			added, rest = append(added, rest[:i]...), rest[i+1:]
+		}
+	}
+	return removed, append(added, rest...)
 }
 
-func withoutConsequences(all []difference) []difference {
-	return slices.DeleteFunc(slices.Clone(all), func(d difference) bool { return slices.ContainsFunc(all, d.follows) })
-}
-
-// report is the text that a failure prints, and that changes.txt matches.
+// report formats the difference like an entry of changes.txt.
 func (d difference) report(heading string) string {
-	text := heading
 	if d.command != "" {
-		text += "$ " + strings.ReplaceAll(d.command, "\n", `\n`) + "\n"
+		heading += "$ " + oneLine(d.command) + "\n"
 	}
-	text += strings.ReplaceAll(d.what, "\n", `\n`) + ":\n"
-	old, now := slices.Collect(strings.Lines(d.old)), slices.Collect(strings.Lines(d.now))
-	gone, added := without(old, now), without(now, old)
-	if len(gone)+len(added) == 0 { // their order or number differs
-		gone, added = old, now
-	}
-	return text + marked("- ", gone) + marked("+ ", added)
+	removed, added := d.lines()
+	return heading + oneLine(d.what) + ":\n" + marked("- ", removed) + marked("+ ", added)
 }
+
+func oneLine(text string) string { return strings.ReplaceAll(text, "\n", `\n`) }
 
 func marked(mark string, lines []string) (text string) {
 	const most = 20
@@ -72,55 +92,7 @@ func marked(mark string, lines []string) (text string) {
 	return text
 }
 
-// change is an entry of changes.txt: expressions that all match the report of a difference.
-type change []*regexp.Regexp
-
-func (c change) matches(report string) bool {
-	return !slices.ContainsFunc(c, func(re *regexp.Regexp) bool { return !re.MatchString(report) })
-}
-
-// parseChanges reads paragraphs of a reason and indented expressions. Remarks begin with "#".
-func parseChanges(text string) (all []change, err error) {
-	for paragraph := range strings.SplitSeq(regexp.MustCompile(`(?m)^#.*\n`).ReplaceAllString(text, ""), "\n\n") {
-		var c change
-		lines := strings.Split(strings.Trim(paragraph, "\n"), "\n")
-		for _, line := range lines {
-			if expression, is := strings.CutPrefix(line, "    "); is {
-				re, err := regexp.Compile("(?m)" + expression)
-				if err != nil {
-					return nil, fmt.Errorf("changes.txt: %w", err)
-				}
-				c = append(c, re)
-			}
-		}
-		switch {
-		case lines[0] == "":
-		case c == nil || lines[0][0] == ' ':
-			return nil, fmt.Errorf("changes.txt: want a reason, and then expressions after four spaces:\n%s", paragraph)
-		default:
-			all = append(all, c)
-		}
-	}
-	return all, nil
-}
-
-// unlisted returns the differences that no change explains.
-func unlisted(all []difference, heading string, changes []change) (left []difference) {
-	var listed []difference
-	for _, d := range all { // a status comes before what follows from it
-		report := d.report(heading)
-		if slices.ContainsFunc(listed, d.follows) || slices.ContainsFunc(changes, func(c change) bool { return c.matches(report) }) {
-			listed = append(listed, d)
-		} else {
-			left = append(left, d)
-		}
-	}
-	return left
-}
-
 func TestWhatCountsAsADifference(t *testing.T) {
-	changes, err := parseChanges("# A remark.\n\nIt hid a failure.\n    ^\\$ zooctl rm\n    ^status:\\n- 0\\n\\+ 66$\n")
-	must(t, err)
 	for _, c := range []struct {
 		name, command string
 		old, now      [2]string // status and stdout
@@ -136,14 +108,40 @@ func TestWhatCountsAsADifference(t *testing.T) {
 		{"a new field", "zooctl stat /a", [2]string{"0", `{"a":1}`}, [2]string{"0", `{"a":1,"b":2}`}, false},
 		{"a time and a zxid", "zooctl stat /a", [2]string{"0", "10:00:01 0x100000002"}, [2]string{"0", "10:00:02 0x100000003"}, false},
 		{"help", "zooctl help ls", [2]string{"0", "old"}, [2]string{"0", "new"}, false},
-		{"a listed status, with its output", "zooctl rm /a", [2]string{"0", "done\n"}, [2]string{"66"}, false},
-		{"another status than the listed one", "zooctl rm /a", [2]string{"0"}, [2]string{"65"}, true},
 	} {
 		var old, now result
-		old.addCommand(c.command, c.old[0], c.old[1])
-		now.addCommand(c.command, c.now[0], c.now[1])
-		if left := unlisted(differences(&old, &now), "", changes); (left != nil) != c.counts {
-			t.Errorf("%s: got %v", c.name, left)
+		old.addCommand(c.command, outcome{status: c.old[0], stdout: c.old[1]})
+		now.addCommand(c.command, outcome{status: c.now[0], stdout: c.now[1]})
+		if found := differences(&old, &now); (len(found) > 0) != c.counts {
+			t.Errorf("%s: got %v", c.name, found)
+		}
+	}
+}
+
+func TestNewWarningsAndDoubledRequestsCount(t *testing.T) {
+	const warning = "zooctl: a warning\n"
+	for name, c := range map[string]struct {
+		old, now outcome
+		want     string
+	}{
+		"a new warning":            {outcome{status: "0"}, outcome{status: "0", stderr: warning}, "stderr"},
+		"a reworded warning":       {outcome{status: "0", stderr: "x"}, outcome{status: "0", stderr: warning}, ""},
+		"a removed warning":        {outcome{status: "0", stderr: warning}, outcome{status: "0"}, ""},
+		"an explained failure":     {outcome{status: "1"}, outcome{status: "1", stderr: warning}, ""},
+		"twice the requests":       {outcome{status: "0", requests: 4}, outcome{status: "0", requests: 8}, ""},
+		"more than twice":          {outcome{status: "0", requests: 4}, outcome{status: "0", requests: 9}, "requests"},
+		"a command that works now": {outcome{status: "64"}, outcome{status: "0", stderr: warning, requests: 9}, "status"},
+		"a race":                   {outcome{status: "0", racy: true}, outcome{status: "0", stderr: warning, requests: 9, racy: true}, ""},
+	} {
+		var old, now result
+		old.addCommand("zooctl get /a", c.old)
+		now.addCommand("zooctl get /a", c.now)
+		got := ""
+		for _, d := range differences(&old, &now) {
+			got += d.what
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

@@ -19,6 +19,7 @@ type input struct {
 	Script   string
 	Commands []string
 	Examples []string      // commands that each begin with what Commands have left
+	Always   []string      // names of variants that run even if they are not in the sample
 	Patience time.Duration // after it, one of Commands that does nothing counts as waiting, and is ended
 }
 
@@ -70,19 +71,28 @@ func scriptsOf(t *testing.T, r release, source string) (all []input) {
 // idiomCommand is a line that is no comment, with the indented lines after it.
 var idiomCommand = regexp.MustCompile(`(?m)^[^#\s].*(\n[ \t].*)*`)
 
+// alwaysDirective matches the comment with which an idiom adds a variant to every sample.
+var alwaysDirective = regexp.MustCompile(`(?m)^# always: (.+)`)
+
 func idioms(t *testing.T) (all []input) {
 	t.Helper()
 	for name, text := range filesIn(t, "idioms", `\.sh$`) {
-		all = append(all, input{
+		in := input{
 			Name: "idioms/" + strings.TrimSuffix(name, ".sh"), Commands: idiomCommand.FindAllString(text, -1), Patience: 30 * time.Second,
-		})
+		}
+		for _, found := range alwaysDirective.FindAllStringSubmatch(text, -1) {
+			in.Always = append(in.Always, found[1])
+		}
+		all = append(all, in)
 	}
 	return byName(all)
 }
 
+const manualPages = `^(README|docs/.+)\.md$`
+
 func transcriptsOf(t *testing.T, source string) (all []input) {
 	t.Helper()
-	for name, page := range filesIn(t, source, `^(README|docs/[^/]+)\.md$`) {
+	for name, page := range filesIn(t, source, manualPages) {
 		commands, err := transcript.Commands(page)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
@@ -91,7 +101,8 @@ func transcriptsOf(t *testing.T, source string) (all []input) {
 			commands = slices.Insert(commands, 0, "unset ZOOCTL_SERVERS; zooctl cluster up dev -n 1 --ports 2181")
 		}
 		if commands != nil {
-			all = append(all, input{Name: "manual/" + strings.TrimSuffix(filepath.Base(name), ".md"), Commands: commands, Patience: 2 * time.Second})
+			name = strings.ReplaceAll(strings.TrimPrefix(name, "docs/"), "/", "_")
+			all = append(all, input{Name: "manual/" + strings.TrimSuffix(name, ".md"), Commands: commands, Patience: 2 * time.Second})
 		}
 	}
 	return byName(all)

@@ -43,7 +43,9 @@ func (r *trial) addProbe(command string, asWritten bool) bool {
 	}
 	if !r.shapes[w.shape()] || strings.HasPrefix(r.Input.Name, "idioms/") {
 		r.shapes[w.shape()] = true
-		p.variants = append(p.variants, slices.DeleteFunc(w.variants(), func(v variant) bool { return !r.isSampled(v.name + v.command) })...)
+		p.variants = append(p.variants, slices.DeleteFunc(w.variants(), func(v variant) bool {
+			return !slices.Contains(r.Input.Always, v.name) && !r.isSampled(v.name+v.command)
+		})...)
 	}
 	if len(p.variants) > 0 {
 		p.state = fmt.Sprintf("/tmp/state-%d", len(r.probes))
@@ -57,6 +59,9 @@ func (r *trial) compareVariants(p probe) {
 	for _, v := range p.variants {
 		r.compare(v.name, func(round int) []difference {
 			patience := patienceIn(round, 500*time.Millisecond)
+			if slices.Contains(r.Input.Always, v.name) { // the idiom is written for this variant, so it is known to exit
+				patience = r.Input.Patience
+			}
 			if v.fault != "" {
 				return r.differencesUnderFaults(p, v, patience)
 			}
@@ -81,7 +86,7 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 	}
 	if v.before != "" {
 		useProgram(r.t, oldProgram)
-		bash(r.t, v.before, time.Minute)
+		s.bash(v.before, time.Minute)
 	}
 	useProgram(r.t, program)
 	command, endFaults := v.command, func() []string { return nil }
@@ -91,12 +96,15 @@ func (r *trial) runVariant(program string, p probe, v variant, patience time.Dur
 		command = fmt.Sprintf("ZOOCTL_SERVERS=${ZOOCTL_SERVERS/%s/%s}\n%s", s.addresses[0], address, command)
 	}
 	res = &result{}
-	status, stdout := bash(r.t, command, patience)
-	writes = endFaults()                                   // a late write from the background must not end the session that reads the znodes
-	if status == waiting || faultAt > 0 && status != "0" { // how far it has come is a race
-		res.addCommand(v.command, status, "")
-	} else {
-		res.addCommand(v.command, status, stdout)
+	run := s.bash
+	if v.terminal {
+		run = s.bashOnTerminal
+	}
+	o := run(command, patience)
+	o.racy = v.fault != ""
+	writes = endFaults() // a late write from the background must not end the session that reads the znodes
+	res.addCommand(v.command, o)
+	if res.statusOnly = o.status == waiting || faultAt > 0 && o.status != "0"; !res.statusOnly {
 		r.addState(res, s)
 	}
 	for i := range res.facts {
@@ -154,9 +162,6 @@ func (r *trial) differencesUnderFaults(p probe, v variant, patience time.Duratio
 	}
 	patience += 3 * time.Second // a client pauses before it connects again
 	known := []*result{plain}
-	if status := plain.facts[0]; status.text != "0" { // as a run with a fault would have it
-		known[0] = &result{facts: []fact{status, {plain.facts[1].subject, ""}}}
-	}
 	for at := 1; at <= min(len(writes), mostFaults); at++ {
 		old, _ := r.runVariant(oldProgram, p, v, patience, at)
 		known = append(known, old)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -22,9 +23,10 @@ import (
 
 // result is what a script could see of a run.
 type result struct {
-	facts    []fact
-	commands int
-	raced    bool // processes have run side by side, so the znodes and files may show who was first
+	facts      []fact
+	commands   int
+	raced      bool // processes have run side by side, so the znodes and files may show who was first
+	statusOnly bool // the command was interrupted, so its output and the final state are arbitrary
 }
 
 type fact struct {
@@ -36,23 +38,47 @@ type fact struct {
 type subject struct {
 	n       int // of the command, from 1; 0 is the end of the input
 	command string
-	what    string // status, stdout, "znode PATH" or "file NAME"
+	what    string // status, stdout, stderr, requests, "znode PATH" or "file NAME"
 }
 
-func (res *result) addCommand(command, status, stdout string) {
+// outcome is what one command did.
+type outcome struct {
+	status, stdout, stderr string
+	requests               int64
+	racy                   bool // stderr and the request count depend on timing
+}
+
+func (res *result) addCommand(command string, o outcome) {
 	res.commands++
+	o.racy = o.racy || isRacy(command)
 	command = masked(command)
 	switch {
 	case notPromised.MatchString(command):
-		stdout = ""
+		o.stdout = ""
 	case measures.MatchString(command):
-		stdout = withoutFigures(stdout)
+		o.stdout = withoutFigures(o.stdout)
 	}
-	res.facts = append(res.facts,
-		fact{subject{res.commands, command, "status"}, status}, fact{subject{res.commands, command, "stdout"}, masked(stdout)})
+	add := func(what, text string) {
+		res.facts = append(res.facts, fact{subject{res.commands, command, what}, text})
+	}
+	add("status", o.status)
+	add("stdout", masked(o.stdout))
+	if o.racy || o.status == waiting {
+		return
+	}
+	add("requests", strconv.FormatInt(o.requests, 10))
+	if o.status == "0" {
+		add("stderr", applyMasks(o.stderr))
+	}
+}
+
+// isRacy reports whether the messages and the request count of shell code depend on timing.
+func isRacy(code string) bool {
+	return unsteady.MatchString(code) || background.MatchString(code) || polls.MatchString(code)
 }
 
 var (
+	polls = regexp.MustCompile(`(^|[^-])\buntil |\bwhile (! )?zooctl`)
 	// notPromised finds the commands that print help, messages, logs, the version, or the requests of a client.
 	notPromised = regexp.MustCompile(`2>&1|\bhelp\b| -h\b|zooctl( -\S+)*$|\b(__complete\w*|bench|completion|proxy|cluster logs|events\.jsonl|zooctl-logs)\b|zooctl (--)?version`)
 	// measures finds the commands that print figures and roles of servers. Those depend on elections, and on the number of
@@ -72,7 +98,6 @@ var masks = []struct {
 	text *regexp.Regexp
 	with string
 }{
-	{regexp.MustCompile(`(?m)^(zooctl|hint): .*\n`), ""}, // stderr, wherever it has been sent
 	{regexp.MustCompile(`/tmp/programs/(old|new)/`), "/tmp/bin/"},
 	{regexp.MustCompile(`(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)?`), "<time>"},
 	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h))*\d+(\.\d+)?(ns|µs|ms)\b|\b(\d+[hm])*\d+\.\d+s\b`), "<duration>"},
@@ -80,10 +105,20 @@ var masks = []struct {
 	{regexp.MustCompile(`\b0x[0-9a-f]{9,}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4}[0-9a-f]{8}|\b[A-Z2-7]{26}\b|\b[a-z2-7]{26}\b`), "<id>"},
 	// The random parts of the names of tasks, workers, delayed items, secrets, temporary clusters and temporary files.
 	{regexp.MustCompile(`\b[a-z0-9]{15}(-\d{5})\b`), "<id>$1"},
-	{regexp.MustCompile(`((?:"worker":"|/given/|/workers/)[^"/\s]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-[a-z]+-)\d+`), "$1$2$3$4<id>"},
+	{regexp.MustCompile(`((?:"worker":"|/given/|/workers/)[^"/\s]*\.)[a-z2-7]{8}\b|(\d{10}-|imported-secrets/\S*\.)[A-Z2-7]{8}\b|\b(run-)[a-z2-7]{10}\b|\b(zooctl-(?:[a-z]+-)?)\d+`), "$1$2$3$4<id>"},
 	{regexp.MustCompile(`\b[1-9]\d{9,}\b`), "9999999999"}, // zxids, fences, sessions and milliseconds; JSON stays valid
 	{regexp.MustCompile(hostName + `([:-])\d+`), hostName + "${1}<pid>"},
 	{regexp.MustCompile(`(127\.0\.0\.1|localhost):\d{5}\b`), "$1:<port>"},
+}
+
+// message matches a line of stderr, wherever it has been redirected.
+var message = regexp.MustCompile(`(?m)^(zooctl|hint): .*\n`)
+
+func applyMasks(text string) string {
+	for _, m := range masks {
+		text = m.text.ReplaceAllString(text, m.with)
+	}
+	return text
 }
 
 // maskedTexts has the results of masked so far: most texts are the same in each variant, and the expressions are slow.
@@ -93,10 +128,7 @@ func masked(text string) string {
 	if known, ok := maskedTexts.Load(text); ok {
 		return known.(string)
 	}
-	result := text
-	for _, m := range masks {
-		result = m.text.ReplaceAllString(result, m.with)
-	}
+	result := applyMasks(message.ReplaceAllString(text, ""))
 	maskedTexts.Store(text, result)
 	return result
 }

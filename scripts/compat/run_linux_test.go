@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,7 +21,7 @@ var quote = shellquote.Quote
 type trial struct {
 	job
 	t        *testing.T
-	changes  []change
+	changes  []*change
 	chroot   string // of the input as it is written
 	size     int    // of the ensemble
 	reaps    bool
@@ -108,12 +109,13 @@ func (r *trial) runInput(program, chroot string, round int, collect bool) *resul
 	} else {
 		variables["PWD"] = homeDir
 		setVariables(r.t, variables)
-		for _, command := range r.Input.Commands {
+		for i, command := range r.Input.Commands {
 			if r.Input.Examples == nil { // otherwise it is their fixture
 				collect = collect && r.addProbe(command, false)
 			}
-			status, stdout := bash(r.t, command, patienceIn(round, r.Input.Patience))
-			res.addCommand(command, status, stdout)
+			o := s.bash(command, patienceIn(round, r.Input.Patience))
+			o.racy = slices.ContainsFunc(r.Input.Commands[:i], background.MatchString)
+			res.addCommand(command, o)
 		}
 		for _, example := range r.Input.Examples {
 			if collect {
@@ -128,17 +130,26 @@ func (r *trial) runInput(program, chroot string, round int, collect bool) *resul
 // patienceIn grows with the round, so that a slow command is not taken for a waiting one each time.
 func patienceIn(round int, first time.Duration) time.Duration { return first << min(round, 3) }
 
+// unlisted returns the differences that changes.txt does not accept, and prints which entries were used.
+func (r *trial) unlisted(variant string, all []difference) []difference {
+	left, used := applyChanges(r.changes, r.Input.Name, variant, all)
+	for _, c := range slices.Compact(used) {
+		fmt.Print(c.usageNote())
+	}
+	return left
+}
+
 // compare reports the differences that are neither listed nor chance. It is chance if in some round the release gives
 // another result than at first, or the two programs agree.
 func (r *trial) compare(variant string, run func(round int) []difference) {
 	r.compared++
 	heading := "input: " + r.Input.Name + "\nvariant: " + variant + "\n"
 	found := run(0)
-	left := unlisted(found, heading, r.changes)
+	left := r.unlisted(variant, found)
 	r.listed += len(found) - len(left)
 	for round := 1; round < r.Rounds && left != nil; round++ {
 		var lasting []difference
-		found = run(round)
+		found = r.unlisted(variant, run(round))
 		for _, d := range left {
 			if d.isAmong(found) {
 				lasting = append(lasting, d)
@@ -153,7 +164,7 @@ func (r *trial) compare(variant string, run func(round int) []difference) {
 	}
 	if left != nil {
 		var text strings.Builder
-		for _, d := range withoutConsequences(left) {
+		for _, d := range left {
 			fmt.Fprintf(&text, "\n%s", d.report(heading))
 		}
 		r.t.Errorf("the programs differ, and changes.txt does not say why:%s", text.String())

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -152,53 +151,6 @@ func isBusy() bool {
 		}
 	}
 	return false
-}
-
-// waiting is the status of a command that has not ended by itself.
-const waiting = "still waiting"
-
-// bash runs a command with the variables and the folder that the last one has left, and returns its status and
-// stdout. Only idle time uses up the patience, so that a busy machine does not make commands look as if they waited.
-func bash(t *testing.T, command string, patience time.Duration) (status, stdout string) {
-	c := exec.Command("bash", "-a", "-c", `. `+variablesFile+`; cd "$PWD"; trap 'export -p >`+variablesFile+`' EXIT`+"\n"+command)
-	var out strings.Builder
-	c.Env, c.Stdout, c.SysProcAttr = []string{}, &out, &syscall.SysProcAttr{Setpgid: true}
-	c.WaitDelay = time.Second // for a process in the background that has the pipe
-	must(t, c.Start())
-	ended := make(chan error, 1)
-	go func() { ended <- c.Wait() }()
-	const tick = 100 * time.Millisecond
-	signal := unix.SIGTERM
-	for left := patience; ; {
-		select {
-		case <-ended:
-			if signal != unix.SIGTERM {
-				return waiting, ""
-			}
-			return strconv.Itoa(c.ProcessState.ExitCode()), out.String()
-		case <-time.After(tick):
-		}
-		if isBusy() {
-			left -= tick / 20
-		} else {
-			left -= tick
-		}
-		if left <= 0 {
-			_ = unix.Kill(-c.Process.Pid, signal) // it may have ended
-			signal, left = unix.SIGKILL, time.Second
-		}
-	}
-}
-
-const variablesFile = stateDir + "/variables"
-
-// setVariables sets those of the next command of bash. PWD is its folder.
-func setVariables(t *testing.T, variables map[string]string) {
-	var text strings.Builder
-	for name, value := range variables {
-		text.WriteString("export " + name + "=" + quote(value) + "\n")
-	}
-	writeFile(t, variablesFile, text.String())
 }
 
 func must(t *testing.T, err error) {

@@ -106,6 +106,7 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 		s.addProbe(line, false)
 	}
 	s.stdin = ""
+	s.servers.requests.Store(0)
 	err := ts.Exec(args[0], args[1:]...)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		status = exit.ExitCode()
@@ -120,7 +121,9 @@ func (s *scriptRun) observe(ts *testscript.TestScript, args []string) (status in
 	if measures.MatchString(text) {
 		stdout = withoutFigures(stdout)
 	}
-	s.result.addCommand(command, strconv.Itoa(status), stdout)
+	s.result.addCommand(command, outcome{
+		status: strconv.Itoa(status), stdout: stdout, stderr: ts.ReadFile("stderr"), requests: s.servers.requests.Load(), racy: races || isRacy(text),
+	})
 	return status
 }
 

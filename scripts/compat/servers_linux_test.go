@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ type servers struct {
 	t         *testing.T
 	addresses []string
 	running   []*server.Server
+	requests  atomic.Int64 // received since the current command started
 }
 
 // startServers starts an ensemble. Unless it reaps, empty containers stay, so that no timer decides what is listed.
@@ -34,7 +36,7 @@ func startServers(t *testing.T, size int, reaps bool) *servers {
 	}
 	for _, p := range peers {
 		cfg := server.Config{
-			ID: p.ID, Peers: peers, DataDir: fmt.Sprintf("%s/servers/%d", stateDir, p.ID), Client: s.listen(p.Client),
+			ID: p.ID, Peers: peers, DataDir: fmt.Sprintf("%s/servers/%d", stateDir, p.ID), Client: countingListener{s.listen(p.Client), &s.requests},
 			Secret: []byte("of the sandbox"), SuperDigest: ops.DigestID("super", "sandbox"), NoSync: true,
 		}
 		if size > 1 {

@@ -16,11 +16,12 @@ import (
 
 // variant is a command with one thing changed: in its words, in the znodes that it finds, or around it.
 type variant struct {
-	name    string
-	command string
-	before  string                                 // a command that the release runs first
-	prepare func(context.Context, *ops.Conn) error // changes the znodes first
-	fault   fault
+	name     string
+	command  string
+	before   string                                 // a command that the release runs first
+	prepare  func(context.Context, *ops.Conn) error // changes the znodes first
+	fault    fault
+	terminal bool
 }
 
 var (
@@ -84,6 +85,7 @@ func (w words) variants() []variant {
 	all := []variant{
 		{name: "stdout is a file", command: "{ " + command + "\n} >/tmp/stdout; status=$?; cat /tmp/stdout; exit $status"},
 		{name: "a context in use", command: command, before: `zooctl context add here -z "$ZOOCTL_SERVERS" && zooctl context use here && unset ZOOCTL_SERVERS`},
+		{name: "on a terminal", command: command, terminal: true},
 		{name: "JSON", command: w.with(end, end, "-o", "json")},
 		{name: "a global flag first", command: w.with(0, 0, "--timeout", "600")},
 		{name: "empty values", command: command, prepare: changeValues(func(string) string { return "" })},

@@ -1,0 +1,96 @@
+package compat
+
+import (
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/shell/ptytest"
+)
+
+// waiting is the status of a command that did not exit by itself.
+const waiting = "still waiting"
+
+const variablesFile = stateDir + "/variables"
+
+// setVariables sets the environment of the next bash command. PWD is its working directory.
+func setVariables(t *testing.T, variables map[string]string) {
+	var text strings.Builder
+	for name, value := range variables {
+		text.WriteString("export " + name + "=" + quote(value) + "\n")
+	}
+	writeFile(t, variablesFile, text.String())
+}
+
+// bashCommand returns a command that inherits the variables and the working directory of the previous one.
+func bashCommand(command string) *exec.Cmd {
+	// bash complains about restoring read-only variables such as UID, so no command would appear to be silent.
+	c := exec.Command("bash", "-a", "-c", `. `+variablesFile+` 2>/dev/null; cd "$PWD"; trap 'export -p >`+variablesFile+`' EXIT`+"\n"+command)
+	c.Env = []string{}
+	return c
+}
+
+// bash runs a command without a terminal, as cron does.
+func (s *servers) bash(command string, patience time.Duration) outcome {
+	stderr, err := os.CreateTemp("/tmp", "stderr") // with a pipe, Wait would also wait for background processes
+	must(s.t, err)
+	defer os.Remove(stderr.Name())
+	defer stderr.Close()
+	var stdout strings.Builder
+	c := bashCommand(command)
+	c.Stdout, c.Stderr, c.SysProcAttr = &stdout, stderr, &syscall.SysProcAttr{Setpgid: true}
+	c.WaitDelay = time.Second // a background process may keep stdout open
+	s.requests.Store(0)
+	must(s.t, c.Start())
+	status := waitForExit(c, patience)
+	if status == waiting {
+		return outcome{status: waiting}
+	}
+	return outcome{status: status, stdout: stdout.String(), stderr: readFile(s.t, stderr.Name()), requests: s.requests.Load()}
+}
+
+// bashOnTerminal runs a command on a terminal at which nobody types. It discards the output, because releases may
+// reword what they print on a terminal.
+func (s *servers) bashOnTerminal(command string, patience time.Duration) outcome {
+	c := bashCommand("TERM=xterm\n" + command)
+	s.requests.Store(0)
+	defer ptytest.Start(s.t, c).Close()
+	return outcome{status: waitForExit(c, patience), requests: s.requests.Load()}
+}
+
+// waitForExit returns the status of a process group's leader. It terminates the group when patience runs out. Busy
+// time counts much less than idle time, so that a command on a loaded machine does not appear to be waiting.
+func waitForExit(c *exec.Cmd, patience time.Duration) string {
+	exited := make(chan error, 1)
+	go func() { exited <- c.Wait() }()
+	const tick = 100 * time.Millisecond
+	signal := unix.SIGTERM
+	for left := patience; ; {
+		select {
+		case <-exited:
+			if signal != unix.SIGTERM {
+				return waiting
+			}
+			if status := c.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
+				return unix.SignalName(status.Signal())
+			}
+			return strconv.Itoa(c.ProcessState.ExitCode())
+		case <-time.After(tick):
+		}
+		if isBusy() {
+			left -= tick / 20
+		} else {
+			left -= tick
+		}
+		if left <= 0 {
+			_ = unix.Kill(-c.Process.Pid, signal) // it may have exited
+			signal, left = unix.SIGKILL, time.Second
+		}
+	}
+}
