@@ -18,7 +18,7 @@ concurrent := ./localcluster/server ./localcluster/server/consensus ./internal/p
 	./recipes ./recipes/lease ./recipes/pool ./recipes/queue ./recipes/runner ./shell
 
 help: ## print this help
-	@grep -hE '^[a-z0-9.-]+:.*##' Makefile | sed 's/:[^#]*## /\t/' | expand -t 13
+	@grep -hE '^[a-z0-9.-]+:.*##' Makefile | sed 's/:[^#]*## /\t/' | expand -t 17
 
 build: ## build ./zooctl
 	go build -trimpath -o zooctl ./cmd/zooctl
@@ -52,13 +52,16 @@ race: ## test the concurrent packages with the race detector ('nightly' tests al
 	PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \
 		$(if $(ZOOCTL_TEST_NIGHTLY),./cmd/... ./internal/... ./localcluster/... ./ops/... ./recipes/... ./shell/... ./scripts/histories,$(concurrent))
 
-compat: ## check backward compatibility: Go API, scripts, stored data and mixed versions
+compat: ## check backward compatibility: Go API, scripts, stored data, fixtures and mixed versions
 	@test "$$(git rev-parse --is-shallow-repository)" = false || echo "NOT CHECKED: scripts and mixed fleets need 'git fetch --unshallow'"
-	scripts/ci/install.sh apidiff
+	scripts/ci/install.sh apidiff fixture-jars fixture-python
 	ZOOCTL_TEST_COMPAT=required $(gotest) -count=1 ./scripts/compat
 
 compat-all: ## compare all inputs and all their variants with the last release; takes half an hour
 	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -timeout 3h -run '^TestBehaviour$$' ./scripts/compat
+
+compat-fixtures: ## run the fixture tests of all releases, with both the released and the current plugins; needs 'make tools'
+	ZOOCTL_TEST_COMPAT=required ZOOCTL_TEST_NIGHTLY=1 $(gotest) -count=1 -run '^Test(Fixtures|Control)$$' ./scripts/compat
 
 everyday: ## check that jobs finish, with default flags and many processes; sleeps for two minutes
 	ZOOCTL_TEST_EVERYDAY=required $(gotest) -count=1 -v ./scripts/everyday

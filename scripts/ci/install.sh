@@ -2,8 +2,8 @@
 # Installs the tools that .ci/run needs besides Go: several versions of Apache ZooKeeper, other ZooKeeper clients,
 # MIT Kerberos, Wine and the linters. The script is idempotent.
 #
-# Usage: install.sh [PART…], where PART is wine, fixture-jars, packages (the tools that check a release),
-# or the name of a Go tool. The default is everything.
+# Usage: install.sh [PART…], where PART is wine, fixture-jars, fixture-python, packages (the tools that check
+# a release), or the name of a Go tool. The default is everything.
 #
 # Tools that are not Debian packages go into a directory that all clones share. .cache contains links to them.
 set -euo pipefail
@@ -79,13 +79,16 @@ need_java() {
   command -v javac >/dev/null || need+=(default-jdk-headless)
   command -v mvn >/dev/null || need+=(maven)
 }
+need_python() {
+  command -v python3 >/dev/null || need+=(python3)
+  python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
+}
 need_for_packages() {
   need_wine
   command -v bsdtar >/dev/null || need+=(libarchive-tools)
   command -v jq >/dev/null || need+=(jq)
   command -v man >/dev/null || need+=(man-db)
-  command -v python3 >/dev/null || need+=(python3)
-  python3 -c 'import venv, ensurepip' 2>/dev/null || need+=(python3-venv)
+  need_python
 }
 
 # A virtual environment works only with the Python version that created it, so that version is in the cache key.
@@ -122,6 +125,7 @@ if [ $# -gt 0 ]; then
     case $name in
       wine) need_wine; install_needed ;;
       fixture-jars) need_java; install_needed; fixture_jars ;;
+      fixture-python) need_python; install_needed; fixture_python ;;
       packages) need_for_packages; install_needed; fixture_python ;;
       *) tool "$name" ;;
     esac
