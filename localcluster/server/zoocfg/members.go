@@ -23,6 +23,8 @@ type Member struct {
 // MaxID is the largest id of a server, as in Apache ZooKeeper with extendedTypesEnabled.
 const MaxID = 254
 
+var errServerID = fmt.Errorf("a server id must be a number from 1 to %d; renumber the server in its server.N line and its myid file", MaxID)
+
 // validateMainFile validates the main file before other files are read.
 func (p *parser) validateMainFile() error {
 	c := &p.cfg
@@ -176,11 +178,8 @@ func isWildcard(host string) bool { return host == "0.0.0.0" || host == "::" }
 func ParseMember(key, value string) (Member, error) {
 	var m Member
 	id, err := strconv.Atoi(strings.TrimPrefix(key, serverline.Prefix))
-	if err != nil || id < 1 {
-		return m, errors.New("the id is not a number above 0")
-	}
-	if id > MaxID {
-		return m, fmt.Errorf("not supported: the largest id is %d", MaxID)
+	if err != nil || id < 1 || id > MaxID {
+		return m, errServerID
 	}
 	s, err := serverline.Parse(trimAround(trimAround(value, ";"), "|"))
 	if err != nil {

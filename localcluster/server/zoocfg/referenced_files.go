@@ -74,11 +74,8 @@ func (p *parser) myid() error {
 	}
 	line, _, _ := strings.Cut(content, "\n")
 	id, err := strconv.Atoi(strings.TrimSuffix(line, "\r"))
-	if err != nil || id < 1 {
-		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%.40q is not a server's number", line)}
-	}
-	if id > MaxID {
-		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%d not supported: the largest id is %d", id, MaxID)}
+	if err != nil || id < 1 || id > MaxID {
+		return &Error{File: name, Line: 1, Reason: fmt.Sprintf("%.40q: %v", line, errServerID)}
 	}
 	p.cfg.ID = id
 	return nil
