@@ -61,11 +61,19 @@ func (l *lexer) tokens() []token {
 		case c == '\n' && l.dialect == native:
 			l.all = append(l.all, token{text: "\n", from: i, to: i + 1, operator: true})
 			i = l.readHereDocs(i + 1)
+		case c == '\r' && !first && l.dialect == native && l.rejectBareCR(i):
+			i = l.all[len(l.all)-1].to
+		case c == '\r': // skip all blanks at once, so that the rest of the line is scanned only once
+			i = len(l.line) - len(strings.TrimLeft(l.line[i:], " \t\r"))
 		case isBlank(c):
 			i++
 		case l.dialect == native && strings.HasPrefix(l.line[i:], "\\\n"): // line continuation
 			i += 2
 		case c == '#' && l.startsComment(i, first):
+			if l.rejectBareCR(i) {
+				i = l.all[len(l.all)-1].to
+				continue
+			}
 			end := strings.IndexByte(l.line[i:], '\n')
 			if end < 0 || l.dialect == posix {
 				l.endsInComment = true
@@ -80,6 +88,20 @@ func (l *lexer) tokens() []token {
 	}
 	l.readHereDocs(len(l.line))
 	return l.all
+}
+
+// rejectBareCR reports whether the rest of the line from offset i has a carriage return with more text after
+// it, and if so adds that rest as an invalid word. In a script with CR line endings, all later commands would
+// otherwise become arguments of the first one, or part of a comment.
+func (l *lexer) rejectBareCR(i int) bool {
+	rest, _, _ := strings.Cut(l.line[i:], "\n")
+	at := strings.IndexByte(strings.TrimRight(rest, " \t\r"), '\r')
+	if at < 0 || l.dialect != native {
+		return false
+	}
+	err := &SyntaxError{Column: i + at + 1, Reason: "a line ends with CR alone; convert the script to LF or CRLF line endings"}
+	l.all = append(l.all, token{text: rest, from: i, to: i + len(rest), err: err})
+	return true
 }
 
 // hereDocument matches <<EOF, with or without quotes. The body is never expanded.
