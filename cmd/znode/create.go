@@ -11,11 +11,14 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/subprocess"
+	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
 
 const makeParentsFirst hints.Hint = "`zooctl mkdir -p {parent}` makes the parents without --acl; then create the znode"
+
+const storeStdin hints.Hint = "`zooctl set {path} - < FILE` stores the value"
 
 // createFlags holds the flags of create.
 type createFlags struct {
@@ -29,8 +32,9 @@ type createFlags struct {
 func newCreate(a *cli.App) *cobra.Command {
 	var c createFlags
 	cmd := &cobra.Command{
-		Use:   "create PATH [VALUE|-]",
-		Short: "Create a znode",
+		Use:        "create PATH [VALUE|-]",
+		SuggestFor: []string{"add", "new", "make", "setnx", "setex", "set"},
+		Short:      "Create a znode",
 		Long: `Create a znode and print its path.
 
 The value is VALUE, stdin for "-", --file, or empty. The ACL is that of --acl, or else of
@@ -59,6 +63,9 @@ Exit codes:
 					return err
 				}
 				return holdSession(cmd.Context(), a, path)
+			}
+			if len(args) == 1 && c.value.File == "" && !a.Shell.Background { // the background process has no stdin
+				warnOfUnreadStdin(cmd.Context(), a, path)
 			}
 			if !a.Shell.Background { // prompt for passwords now; the background process cannot
 				if _, err := parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
@@ -95,7 +102,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 	if c.ACL, err = parseACL(cmd.Context(), a, cmd, c.acl); err != nil {
 		return "", err
 	}
-	data, _, err := c.value.Read(a, cmd, path, value)
+	data, given, err := c.value.Read(a, cmd, path, value)
 	if err != nil {
 		return "", err
 	}
@@ -112,15 +119,35 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 		case errors.Is(err, ops.ErrInvalidACL):
 			return &cli.Failure{Err: err, Hint: "the servers must know the scheme of each entry, and auth: needs --auth"}
 		case errors.Is(err, ops.ErrNoNode):
-			return &cli.Failure{Err: err, Hint: "-p makes the parents that are missing", HintFlag: "parents"}
+			return missingParent(err, parent)
 		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a longer reason names a server without TTLs
 			return &cli.Failure{Err: err, Hint: "every server needs the property zookeeper.extendedTypesEnabled=true for a TTL"}
 		case err != nil:
 			return err
 		}
+		if !given {
+			warnOfUnreadStdin(cmd.Context(), a, path)
+		}
 		return a.PrintPath(path)
 	})
 	return path, err
+}
+
+// missingParent adds a hint to the ops.ErrNoNode of a failed create. The error itself keeps ZooKeeper's
+// wording, which scripts match.
+func missingParent(err error, parent string) error {
+	if parent == "/" {
+		parent = "/ (the chroot)"
+	}
+	return &cli.Failure{Err: err, Hint: "the parent " + parent + " does not exist; add -p to create it", HintFlag: "parents"}
+}
+
+// warnOfUnreadStdin warns if stdin was evidently meant as the value of the empty znode at path. A pipe from the
+// system's shell does not count, because it may be feeding a "while read" loop.
+func warnOfUnreadStdin(ctx context.Context, a *cli.App, path string) {
+	if input.IsRedirected(ctx) || (!a.Shell.InShell && input.IsUnreadFile(a.In)) {
+		a.Warn(cli.Label("create", path) + `stdin is ignored unless the value is "-", so the znode is empty; ` + a.Addressed(storeStdin.With(path)))
+	}
 }
 
 // warnOfACL warns if the new ACL lists the session's user with a different password. It sends no request for

@@ -1,6 +1,7 @@
 package znode
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/base64"
@@ -8,6 +9,7 @@ import (
 	"errors"
 	"runtime"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -16,9 +18,12 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/text/errtext"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/content"
 )
+
+const separateValues hints.Hint = "`zooctl get -o table {paths}` prints one row for each znode"
 
 // znode is a znode with its data in JSON and YAML.
 type znode struct {
@@ -31,17 +36,19 @@ func newGet(a *cli.App) *cobra.Command {
 	var field, encoding string
 	var as textForm
 	cmd := &cobra.Command{
-		Use:     "get PATH…",
-		Aliases: []string{"cat"},
-		Short:   "Print the data of znodes",
+		Use:        "get PATH…",
+		Aliases:    []string{"cat", "read"},
+		SuggestFor: []string{"show", "print", "mget", "kv"},
+		Short:      "Print the data of znodes",
 		Long: `Print the values of znodes.
 
-A pipe gets the exact bytes. A terminal shows JSON indented, binary data shortened, and control
+A pipe gets the exact bytes, with nothing between several values; -o table prints a row for each.
+A terminal shows JSON indented, binary data shortened, and control
 bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or else in "data_b64".`,
 		Example: `  zooctl get /app/config
   zooctl get --field .port '/brokers/ids/*'`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.BadData), spec.Everyday),
+		Annotations: spec.Reads(spec.Pattern.OneOrMore(), spec.Exits(exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v := valueView{encoding: encoding, as: as, raw: isRaw(a)}
 			if err := checkDecode(cmd, encoding); err != nil {
@@ -62,8 +69,12 @@ bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or 
 				if !values.next() {
 					return values.failures
 				}
-				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: v.field != "" || as != (textForm{}) || cmd.Flags().Changed("watch"), Stream: values.all}); err != nil {
+				lines := v.field != "" || as != (textForm{}) || cmd.Flags().Changed("watch")
+				if err := a.Print(render.Data{Many: isList(a, args, paths), Lines: lines, Stream: values.all}); err != nil {
 					return err
+				}
+				if v.raw && !lines && values.joins.found {
+					a.Notice("get: the values were printed without a separator; " + a.Addressed(separateValues.With(args)))
 				}
 				return cmp.Or(statIfAsked(a, cmd, values.statuses), values.failures.OrNil())
 			})
@@ -138,6 +149,7 @@ type valueIterator struct {
 	current  render.Datum
 	statuses []statResult
 	failures ops.Failures
+	joins    joinDetector
 }
 
 // next moves to the next value that can be shown, and reports whether there is one.
@@ -161,6 +173,7 @@ func (s *valueIterator) next() bool {
 		}
 		s.statuses = append(s.statuses, statResult{Path: path, Stat: f.Stat})
 		s.current = render.Datum{Name: path, Bytes: data}
+		s.joins.add(data)
 		if !s.view.raw {
 			s.current.Value = znode{path, render.Bytes(data), f.Stat}
 		}
@@ -176,4 +189,20 @@ func (s *valueIterator) all(yield func(render.Datum) bool) {
 			return
 		}
 	}
+}
+
+// joinDetector finds text values that end up on the same line when they are concatenated. It ignores binary
+// values, which are probably chunks of one large value.
+type joinDetector struct {
+	midLine bool // the last non-empty value is text without a final newline
+	found   bool
+}
+
+func (d *joinDetector) add(value []byte) {
+	if d.found || len(value) == 0 {
+		return
+	}
+	isText := utf8.Valid(value) && bytes.IndexByte(value, 0) < 0
+	d.found = d.midLine && isText && value[0] != '\n'
+	d.midLine = isText && value[len(value)-1] != '\n'
 }

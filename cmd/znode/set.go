@@ -3,12 +3,15 @@ package znode
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/base64"
+	"errors"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -18,8 +21,9 @@ func newSet(a *cli.App) *cobra.Command {
 	var create, inBase64 bool
 	version := ops.Any
 	cmd := &cobra.Command{
-		Use:   "set PATH [VALUE|-]",
-		Short: "Replace the data of a znode",
+		Use:        "set PATH [VALUE|-]",
+		SuggestFor: []string{"write", "store", "upsert", "kv"},
+		Short:      "Replace the data of a znode",
 		Long: `Replace the value of a znode.
 
 The value is VALUE, stdin for "-", or --file, byte for byte.
@@ -50,9 +54,21 @@ Exit codes:
 			if err != nil {
 				return err
 			}
+			var erased int32
+			if len(data) == 0 && len(args) > 1 && args[1] == "-" { // the program that feeds stdin may have failed
+				if erased, err = currentSize(g, path); err != nil {
+					return err
+				}
+			}
 			stat, err := g.Set(path, data, version, create)
+			if errors.Is(err, ops.ErrNoNode) && version == ops.Any {
+				return &cli.Failure{Err: err, Hint: "--create creates the znode and its parents"}
+			}
 			if err != nil {
 				return err
+			}
+			if erased > 0 {
+				a.Notice(cli.Label("set", path) + "stdin was empty, so the value is now empty")
 			}
 			now := statResult{Path: path, Stat: stat}
 			return cmp.Or(a.Print(render.Silent{Value: now}), statIfAsked(a, cmd, []statResult{now}))
@@ -64,4 +80,17 @@ Exit codes:
 	cli.ZkCliFlag(a, cmd, &inBase64, "base64", "b")
 	addStat(cmd)
 	return cmd
+}
+
+// currentSize returns the length of a znode's value, or 0 if the znode is missing or unreadable.
+func currentSize(g *mutation.Gate, path string) (size int32, err error) {
+	err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+		stat, _, err := conn.Exists(ctx, path)
+		size = stat.DataLength
+		if errors.Is(err, ops.ErrNoAuth) { // writing needs no read permission
+			return nil
+		}
+		return err
+	})
+	return size, err
 }

@@ -30,8 +30,8 @@ const (
 	maxTotalPadding = 32 << 30
 )
 
-// isArchive reports whether a file is a tar, plain or compressed.
-func isArchive(file io.ReaderAt) bool {
+// IsArchive reports whether a file is a tar, plain or compressed.
+func IsArchive(file io.ReaderAt) bool {
 	const magic, magicAt = "ustar", 257
 	var start [magicAt + len(magic)]byte
 	in, _ := decompress(io.NewSectionReader(file, 0, math.MaxInt64))

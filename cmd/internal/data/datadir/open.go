@@ -43,7 +43,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 	}
 	defer f.Close()
 	content := Sniff(f)
-	if content == "" && isArchive(f) {
+	if content == "" && IsArchive(f) {
 		return openArchive(ctx, name, f, size)
 	}
 	if packer := unsupportedArchiveFormat(f); content == "" && packer != "" {

@@ -127,3 +127,13 @@ func (e *Env) missingDiskPrefix(name string, kind datadir.Kind) error {
 	err := errtext.New(backup.ErrFormat, "it is a %s of Apache ZooKeeper, not an export", kind)
 	return e.Fail(name, err, hint)
 }
+
+// archiveError returns the error for a tar archive that was given in place of an export.
+func (e *Env) archiveError(name string) error {
+	file := shellquote.Word(name)
+	if name == "-" {
+		file = "FILE"
+	}
+	err := errtext.New(backup.ErrFormat, "it is a tar archive, not an export")
+	return e.Fail(name, err, "unpack it if it contains an export; if it contains a data directory, "+addPrefix.With(file))
+}

@@ -1,0 +1,35 @@
+package input
+
+import (
+	"context"
+	"io"
+	"os"
+)
+
+// IsUnreadFile reports whether r is a non-empty regular file at offset 0, as after "< FILE". It consumes no
+// input. Inside a "while read … done < FILE" loop, the offset is past the first line.
+func IsUnreadFile(r io.Reader) bool {
+	f, ok := r.(*os.File)
+	if !ok {
+		return false
+	}
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+		return false
+	}
+	offset, err := f.Seek(0, io.SeekCurrent)
+	return err == nil && offset == 0
+}
+
+type redirectedKey struct{}
+
+// WithRedirected returns a context that records whether a command in zooctl's shell has its own stdin, from a
+// pipe, a file or a here-document.
+func WithRedirected(ctx context.Context, redirected bool) context.Context {
+	return context.WithValue(ctx, redirectedKey{}, redirected)
+}
+
+// IsRedirected returns the value set by [WithRedirected].
+func IsRedirected(ctx context.Context) bool {
+	redirected, _ := ctx.Value(redirectedKey{}).(bool)
+	return redirected
+}
