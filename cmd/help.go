@@ -27,14 +27,16 @@ const commandColumn = 15
 
 func newHelp(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:     "help [COMMAND|TOPIC]",
+		Use:     "help [COMMAND|TOPIC|WORD]",
 		Aliases: []string{"?"},
 		Short:   "Explain a command or a topic",
 		Long: `Explain a command or a topic, with examples.
 
-Without a name, help lists the commands and topics. At the prompt of the shell it lists the keys.`,
+Without a name, help lists the commands and topics. At the prompt of the shell it lists the keys. Any other
+word is looked up in all help pages.`,
 		Example: `  zooctl help lock run
-  zooctl help patterns`,
+  zooctl help patterns
+  zooctl help backup`,
 		GroupID:     cli.GroupMore,
 		Annotations: spec.Local(spec.Word.ZeroOrMore()),
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
@@ -59,23 +61,10 @@ Without a name, help lists the commands and topics. At the prompt of the shell i
 			if len(args) == 0 && a.Shell.Typed != nil { // at the prompt
 				args = []string{"keys"}
 			}
-			for _, t := range topics {
-				if len(args) == 1 && args[0] == t.name {
-					return showPage(cmd.Context(), a, func(p *helpPage) { p.topic(t, a, cmd.Root()) })
-				}
+			if len(args) == 0 {
+				return showHelp(cmd.Context(), a, cmd.Root())
 			}
-			at := cmd.Root()
-			if len(args) > 0 {
-				at = Tree() // includes the shell-only commands
-			}
-			for _, word := range args {
-				i := slices.IndexFunc(at.Commands(), func(c *cobra.Command) bool { return c.Name() == word || c.HasAlias(word) })
-				if i < 0 {
-					return cli.UnknownCommand(at, word)
-				}
-				at = at.Commands()[i]
-			}
-			return showHelp(cmd.Context(), a, at)
+			return showNamedHelp(cmd.Context(), a, cmd.Root(), args)
 		},
 	}
 }
@@ -103,6 +92,9 @@ func (p *helpPage) command(cmd *cobra.Command) {
 	}
 	text := splitLong(cmd.Long)
 	p.prose(text.purpose + "\n\n" + synopsis(cmd))
+	if len(cmd.Aliases) > 0 {
+		p.hanging("Aliases: ", strings.Join(cmd.Aliases, ", "))
+	}
 	if cmd.HasExample() {
 		p.heading("Examples")
 		for line := range strings.SplitSeq(cmd.Example, "\n") {

@@ -41,10 +41,22 @@ func TestEveryHelpPageFitsTheWindow(t *testing.T) {
 		p.topic(topic, &a, root)
 		checkWidth(t, topic.name, p)
 	}
-	p := &helpPage{width: defaultHelpWidth}
-	p.command(newRoot(&a))
-	if n := strings.Count(p.String(), "\n"); n > 23 { // the prompt needs a row, too
-		t.Errorf("the first page has %d lines", n)
+}
+
+func TestOverviewDescribesTheMainCommandsAndNamesTheRest(t *testing.T) {
+	t.Parallel()
+	_, page := runLine(t, nil, "--help")
+	for _, section := range mainCommands {
+		for name := range strings.FieldsSeq(section.names) {
+			if !regexp.MustCompile(`(?m)^  ` + name + ` +[A-Z]`).MatchString(page) {
+				t.Errorf("the overview does not describe %s", name)
+			}
+		}
+	}
+	for _, c := range treeFor("").Commands() {
+		if c.IsAvailableCommand() && !regexp.MustCompile(` `+c.Name()+`(  |,|\n)`).MatchString(page) {
+			t.Errorf("the overview lacks %s", c.Name())
+		}
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 // topic is a help page about a subject common to several commands.
 type topic struct {
 	name, title string
+	keywords    string // space-separated search terms that the title lacks
 	text        string
 	write       func(p *helpPage, a *cli.App, root *cobra.Command) // adds generated content after text
 	appliesTo   func(*cobra.Command) bool                          // selects commands that link to the topic without declaring spec.Topic
@@ -24,20 +25,22 @@ var topics = []topic{
 	{name: "commands", title: "All commands, each in a line", text: "'zooctl help COMMAND' explains a command.",
 		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.commands(root) }},
 	{name: "flags", title: "The flags of every command, and the choice of the ensemble", text: flagsHelp,
-		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, false) }},
+		keywords: "options environment variables timeout",
+		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, false) }},
 	{name: "auth", title: "Passwords, TLS and Kerberos", text: authHelp,
-		write: func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
+		keywords: "authentication login credentials security ssl mtls sasl digest certificate keytab keystore",
+		write:    func(p *helpPage, _ *cli.App, root *cobra.Command) { p.globalFlags(root, true) }},
 	{name: "contexts", title: "The file of contexts, with an example", write: (*helpPage).contexts},
-	{name: "patterns", title: "Paths with * and **", text: patternsHelp, appliesTo: takes(spec.Pattern)},
+	{name: "patterns", title: "Paths with * and **", keywords: "glob wildcard", text: patternsHelp, appliesTo: takes(spec.Pattern)},
 	{name: "locations", title: "Subtrees, files, folders and data directories as arguments", text: locationsHelp,
 		appliesTo: func(c *cobra.Command) bool { return takes(spec.Location, spec.Source)(c) || hasFlag("at")(c) }},
 	{name: "running", title: "Signals, the watchdog, and how a job ends", text: runningHelp, appliesTo: hasFlag("no-guard"),
 		flags: []string{"grace", "leftovers", "on-suspend", "no-guard", "status-fd"}},
-	{name: "once", title: "Jobs that must succeed once, or once per period", text: onceHelp, appliesTo: hasFlag("once-per")},
+	{name: "once", title: "Jobs that must succeed once, or once per period", keywords: "cron", text: onceHelp, appliesTo: hasFlag("once-per")},
 	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
 	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, appliesTo: hasFlag("until-empty")},
 	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt},
-	{name: "output", title: "Terminals, pipes, JSON and YAML", text: outputHelp},
+	{name: "output", title: "Terminals, pipes, JSON and YAML", keywords: "format", text: outputHelp},
 	{name: "exit-codes", title: "The exit codes of all commands", text: exitCodesHelp,
 		write: func(p *helpPage, _ *cli.App, _ *cobra.Command) { p.codes(nil) }},
 }
@@ -83,40 +86,6 @@ func firstCommand(c *cobra.Command, matches func(*cobra.Command) bool) *cobra.Co
 		}
 	}
 	return nil
-}
-
-// overview is the first page of help. It fits a window of 24 rows.
-func (p *helpPage) overview(root *cobra.Command) {
-	p.prose(`zooctl works with Apache ZooKeeper. Try 'zooctl demo', which needs no server, or open a shell on your
-ensemble: zooctl --servers zk1:2181 shell`)
-	p.prose("Everyday commands:")
-	others := make(map[string][]string) // by group
-	for _, g := range root.Groups() {
-		for _, c := range root.Commands() {
-			const column = 10
-			switch {
-			case c.GroupID != g.ID || !c.IsAvailableCommand():
-			case spec.Has(c, spec.Everyday):
-				p.item(c.Name(), column, c.Short)
-			default:
-				others[g.ID] = append(others[g.ID], c.Name())
-			}
-		}
-	}
-	for _, g := range root.Groups() {
-		if list := strings.Join(others[g.ID], ", "); g.ID == cli.GroupZnode { // scripts look for this heading
-			p.prose(g.Title + ":")
-			p.hanging("  ", list)
-		} else {
-			p.prose(g.Title + ": " + list)
-		}
-	}
-	var names []string
-	for _, t := range topics {
-		names = append(names, t.name)
-	}
-	p.prose("\n'zooctl help COMMAND' explains a command, and 'zooctl help TOPIC' one of these:")
-	p.hanging("  ", strings.Join(names, ", "))
 }
 
 func (p *helpPage) contexts(a *cli.App, _ *cobra.Command) {

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"math"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -18,9 +19,11 @@ func newRoot(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "zooctl",
 		Short: "Work with Apache ZooKeeper",
-		Long:  "Read and change znodes, coordinate jobs across machines, and run ensembles for tests.",
-		Example: `  zooctl demo
-  zooctl -z zk1:2181,zk2:2181/app ls /`,
+		Long: `zooctl is a command-line tool for Apache ZooKeeper that reads and changes znodes, coordinates jobs across
+machines, and runs local ensembles for tests.`,
+		Example: `  zooctl demo                             # try zooctl without a server
+  zooctl -z zk1:2181,zk2:2181 ls /app     # list znodes on your ensemble
+  zooctl lock /locks/job -- ./nightly.sh  # run a job while holding a lock`,
 		SilenceErrors:     true, // App.Run prints errors
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
@@ -53,16 +56,44 @@ func newRoot(a *cli.App) *cobra.Command {
 	help := newHelp(a)
 	root.AddCommand(help)
 	root.SetHelpCommand(help)
-	root.Args, root.RunE = cli.CommandGroup(root).Args, func(cmd *cobra.Command, _ []string) error {
+	cli.CommandGroup(root)
+	root.Args = func(cmd *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			return unknownCommand(cmd, args[0])
+		}
+		return nil
+	}
+	root.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *version {
 			return newVersion(a).RunE(cmd, nil)
 		}
 		if a.Shell.InShell && cmd.Flags().NFlag() > 0 {
 			return missingCommandError(a, cmd)
 		}
+		if a.Line.Ensemble.Count() > 0 {
+			return impliedShell(a, cmd)
+		}
 		return showHelp(cmd.Context(), a, cmd)
 	}
 	return root
+}
+
+const pipeToShell hints.Hint = "`zooctl shell` runs commands from stdin"
+
+// impliedShell handles a line that selects an ensemble but has no command. On a terminal it opens the shell,
+// like zkCli.sh and psql. In a script, the command may be missing because a variable is empty, so stdin must
+// not be executed.
+func impliedShell(a *cli.App, root *cobra.Command) error {
+	if stdin, ok := a.In.(*os.File); !ok || !isTerminal(stdin) || !a.Terminal {
+		defer a.Warn("no command was given, so nothing was run; " + a.Addressed(pipeToShell.With()))
+		return showHelp(root.Context(), a, root)
+	}
+	shell, _, err := root.Find([]string{"shell"})
+	if err != nil {
+		return err
+	}
+	shell.SetContext(root.Context())
+	return shell.RunE(shell, nil)
 }
 
 const (

@@ -47,8 +47,9 @@ type serverAnswer struct {
 func newAdmin(a *cli.App) *cobra.Command {
 	var p sourceFlags
 	cmd := &cobra.Command{
-		Use:   "admin WORD",
-		Short: "Send a four-letter word or an AdminServer command",
+		Use:        "admin WORD",
+		SuggestFor: []string{"4lw", "ruok", "mntr", "srvr", "cons", "envi", "wchs", "stats"},
+		Short:      "Send a four-letter word or an AdminServer command",
 		Long: `Send a four-letter word to each server, and print the answers.
 
 Apache ZooKeeper answers srvr, and the words in 4lw.commands.whitelist. With --admin-port, other

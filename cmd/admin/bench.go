@@ -25,8 +25,9 @@ type benchFlags struct {
 func newBench(a *cli.App) *cobra.Command {
 	var flags benchFlags
 	cmd := &cobra.Command{
-		Use:   "bench [PATH]",
-		Short: "Put load on an ensemble and measure its latency",
+		Use:        "bench [PATH]",
+		SuggestFor: []string{"benchmark", "perf"},
+		Short:      "Put load on an ensemble and measure its latency",
 		Long: `Measure the throughput and latency of an ensemble under load.
 
 The load uses ephemeral znodes below PATH or /, so nothing stays behind. Protected contexts are

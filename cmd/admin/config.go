@@ -42,8 +42,10 @@ type membersJSON struct {
 func newConfig(a *cli.App) *cobra.Command {
 	var clients, stat, watch bool
 	cmd := &cobra.Command{
-		Use:   "config",
-		Short: "Show the members of the ensemble",
+		Use:        "config",
+		Aliases:    []string{"members"},
+		SuggestFor: []string{"member", "servers", "peers"},
+		Short:      "Show the members of the ensemble",
 		Long: `Show the members of the ensemble: their ids, roles and addresses.
 
 For the settings of a server, such as tickTime, use 'admin conf'.`,

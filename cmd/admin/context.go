@@ -12,8 +12,10 @@ import (
 
 func newContext(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "context",
-		Short: "Store connection settings under a name",
+		Use:        "context",
+		Aliases:    []string{"ctx"},
+		SuggestFor: []string{"contexts", "profile"},
+		Short:      "Store connection settings under a name",
 		Long: `Store the servers and credentials of an ensemble under a name.
 
 --context NAME uses a context for one command. 'context use NAME' makes it the default, in scripts

@@ -25,8 +25,10 @@ type contextAdd struct {
 func newContextAdd(a *cli.App) *cobra.Command {
 	var o contextAdd
 	cmd := &cobra.Command{
-		Use:   "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
-		Short: "Store how to connect to an ensemble",
+		Use:        "add NAME --servers SERVERS [--from FILE…] [FLAG…]",
+		Aliases:    []string{"create"},
+		SuggestFor: []string{"set", "set-context"},
+		Short:      "Store how to connect to an ensemble",
 		Long: `Store the connection flags of this command line under a name.
 
 A context holds no secret, only its place, such as digest:@FILE. With --read-only it refuses

@@ -20,8 +20,9 @@ type contextCheck struct {
 
 func newContextCheck(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "check [NAME…]",
-		Short: "Connect to the ensembles of contexts",
+		Use:     "check [NAME…]",
+		Aliases: []string{"test"},
+		Short:   "Connect to the ensembles of contexts",
 		Long: `Test that contexts work, by default the one in use.
 
 For each, zooctl connects with its TLS settings and identities, reads the top of the chroot, and

@@ -14,8 +14,9 @@ import (
 
 func newContextRm(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "rm NAME",
-		Short: "Remove a context",
+		Use:        "rm NAME",
+		SuggestFor: []string{"delete", "remove", "del"},
+		Short:      "Remove a context",
 		Long: `Remove a context, and the passwords that 'context add --from' copied for it.
 
 The ensemble is not touched.`,

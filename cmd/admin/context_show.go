@@ -44,8 +44,10 @@ type contextJSON struct {
 
 func newContextShow(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "show [NAME]",
-		Short: "Show how a context connects",
+		Use:        "show [NAME]",
+		Aliases:    []string{"view", "get"},
+		SuggestFor: []string{"current", "current-context"},
+		Short:      "Show how a context connects",
 		Long: `Show the settings of a context, by default the one in use.
 
 It prints where secrets are, never the secrets.`,

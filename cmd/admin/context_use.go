@@ -15,8 +15,10 @@ var errNoPrevious = fmt.Errorf("%w: nothing was in use before", config.ErrNoCont
 
 func newContextUse(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "use NAME|-",
-		Short: "Make a context the default",
+		Use:        "use NAME|-",
+		Aliases:    []string{"switch", "select"},
+		SuggestFor: []string{"set", "use-context"},
+		Short:      "Make a context the default",
 		Long: `Choose the default ensemble for later commands, in scripts too.
 
 NAME is a context or a local cluster, and "-" is the previous one. Open shells keep their ensembles.`,

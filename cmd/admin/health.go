@@ -16,8 +16,10 @@ func newHealth(a *cli.App) *cobra.Command {
 	var p sourceFlags
 	var alone bool
 	cmd := &cobra.Command{
-		Use:   "health",
-		Short: "Check whether an ensemble is healthy",
+		Use:        "health",
+		Aliases:    []string{"ping"},
+		SuggestFor: []string{"ruok", "info", "endpoint", "cluster-info", "healthcheck", "metrics"},
+		Short:      "Check whether an ensemble is healthy",
 		Long: `Check whether an ensemble works, by hand or from a monitor.
 
 zooctl asks all servers at once, and proves that each can reach a quorum. It answers within
@@ -40,7 +42,7 @@ Exit codes:
   zooctl health -z localhost --alone -w 2m
   zooctl health --context prod -o nagios`,
 		GroupID:     cli.GroupHealth,
-		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No), spec.Everyday),
+		Annotations: spec.Reads(spec.Formats(monitoring.FormatPrometheus, monitoring.FormatNagios), spec.Exits(exit.No)),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, v, err := examine(a, cmd, p, alone)
 			switch {

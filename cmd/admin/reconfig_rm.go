@@ -13,8 +13,9 @@ import (
 
 func newReconfigRm(a *cli.App) *cobra.Command {
 	return reconfigCommand(a, &cobra.Command{
-		Use:   "rm ID…",
-		Short: "Remove servers from the ensemble",
+		Use:        "rm ID…",
+		SuggestFor: []string{"remove", "delete"},
+		Short:      "Remove servers from the ensemble",
 		Long: `Remove servers from a running ensemble, by the ids that 'config' shows.
 
 A removed server keeps running without a vote until you stop it.`,

@@ -34,8 +34,10 @@ type session struct {
 func newSessions(a *cli.App) *cobra.Command {
 	var p sourceFlags
 	cmd := &cobra.Command{
-		Use:   "sessions [SESSION]",
-		Short: "Show which clients are connected where, and what they hold",
+		Use:        "sessions [SESSION]",
+		Aliases:    []string{"clients", "connections", "session"},
+		SuggestFor: []string{"client"},
+		Short:      "Show which clients are connected where, and what they hold",
 		Long: `List the clients of an ensemble, with their servers, ephemeral znodes and watches.
 
 With SESSION it lists the paths that this session holds, ignoring any chroot. A session without a

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -55,7 +56,7 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	if err := render.CheckFormat(a.Output); err != nil && !spec.HasFormat(cmd, a.Output) {
 		format := a.Output
 		a.Output = "text"
-		return UsageErrorf(cmd, "-o %s: %v", format, err)
+		return cmp.Or(a.checkValueReadAsFlag(cmd, "output"), UsageErrorf(cmd, "-o %s: %v", format, err))
 	}
 	if a.defaultACL, err = target.PortableACL(a.defaultACL); err != nil {
 		return err

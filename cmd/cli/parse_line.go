@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/unixcompat"
@@ -17,7 +18,7 @@ import (
 func (a *App) parseLine(root *cobra.Command, words []string) token.Line {
 	rewritten, err := zkcompat.Rewrite(root, words)
 	a.showEquivalent(rewritten)
-	read := token.Read(root, rewritten.Words)
+	read := guess.Read(root, rewritten.Words)
 	if refusal, ok := errors.AsType[*unixcompat.UnsupportedError](err); ok {
 		read.Tokens = token.Read(root, words).Tokens // still needed to honour -o and to complete flag values
 		read.Command.Args = func(cmd *cobra.Command, _ []string) error {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
@@ -18,7 +19,7 @@ func (a App) tokenize(words []string) (token.Line, zkcompat.Rewritten) {
 	words = a.withoutProgramName(words)
 	root := a.Command(words).Root()
 	rewritten, _ := zkcompat.Rewrite(root, words) // Run reports the error
-	return token.Read(root, rewritten.Words), rewritten
+	return guess.Read(root, rewritten.Words), rewritten
 }
 
 // withoutProgramName strips a leading "zooctl" in a shell, so that commands can be pasted from a script or

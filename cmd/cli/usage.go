@@ -2,23 +2,17 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
-	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
-
-const listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 
 // UsageErrorf returns a usage error for cmd, with a hint that points to its help.
 func UsageErrorf(cmd *cobra.Command, format string, args ...any) error {
@@ -29,9 +23,10 @@ func newUsageError(cmd *cobra.Command, format string, args ...any) *UsageError {
 	return &UsageError{Reason: fmt.Sprintf(format, args...), Hint: failure.HelpHint(CommandName(cmd))}
 }
 
-// withCompatHint adds the zooctl equivalent if the unknown word is a zkCli.sh command or flag.
-func withCompatHint(cmd *cobra.Command, word string, err *UsageError) error {
-	return &Failure{Op: CommandName(cmd), Err: err, Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+word), zkcompat.InShell(cmd))}
+// surplusArguments returns the usage error for too many arguments, with a hint if another tool accepts them.
+func surplusArguments(cmd *cobra.Command, format string, args ...any) error {
+	hint := zkcompat.Hint(CommandName(cmd)+" …", zkcompat.InShell(cmd))
+	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...), Hint: hint}
 }
 
 // CommandName is the name of a command as it is typed after zooctl: "lock run".
@@ -47,7 +42,7 @@ func CommandName(cmd *cobra.Command) string {
 // inspection and must not be run.
 func (a App) Command(words []string) *cobra.Command {
 	a.Line.Words = words
-	return token.Read(a.Shell.newRoot(&a), words).Command
+	return guess.Read(a.Shell.newRoot(&a), words).Command
 }
 
 // checkArgCount compares the number of arguments with the declaration, unless cmd checks that itself.
@@ -74,58 +69,19 @@ func Between(least, most int) cobra.PositionalArgs {
 		_, wanted, _ := strings.Cut(cmd.Use, " ")
 		switch {
 		case wanted == "":
-			return UsageErrorf(cmd, "takes no argument, got %q", args[0])
+			return surplusArguments(cmd, "takes no argument, got %q", args[0])
 		case len(args) < least:
-			return UsageErrorf(cmd, "an argument is missing: want %s", wanted)
+			s := guess.Sibling(cmd)
+			s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
+			return s.UsageError(cmd, "an argument is missing: want "+wanted)
 		}
-		return withCompatHint(cmd, "…", newUsageError(cmd, "too many arguments: want %s, got %d", wanted, len(args)))
+		return surplusArguments(cmd, "too many arguments: want %s, got %d", wanted, len(args))
 	}
-}
-
-// FlagError turns cobra's error about a flag into a UsageError.
-func (a *App) FlagError(cmd *cobra.Command, err error) error {
-	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || suggestCommand(cmd, word) != "") {
-		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
-	}
-	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
-		if name := bad.GetSpecifiedName(); len(name) > 1 && bad.GetSpecifiedShortnames() == "" {
-			return unknownFlag(a.Line.parsed, cmd, "--"+name, name)
-		}
-		letter := "-" + bad.GetSpecifiedName()
-		return unknownFlag(a.Line.parsed, cmd, letter, bad.GetSpecifiedShortnames())
-	}
-	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
-		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
-	}
-	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
-		return UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap()))
-	}
-	return UsageErrorf(cmd, "%v", err)
-}
-
-// invalidValue explains why value is invalid for flag.
-func invalidValue(flag *pflag.Flag, value string, why error) string {
-	switch flag.Value.Type() {
-	case "int", "int32", "int64", "uint", "uint64", "count":
-		if errors.Is(why, strconv.ErrRange) || token.IsNumber(value) {
-			return fmt.Sprintf("%q is out of range", value)
-		}
-		return fmt.Sprintf("must be an integer, got %q", value)
-	case "bool":
-		return fmt.Sprintf("%q is neither true nor false", value)
-	case "secret": // the value may be the secret itself
-		return why.Error()
-	}
-	return fmt.Sprintf("%q is %v", value, why)
 }
 
 // UnknownCommand returns the usage error for a word that is not a subcommand of cmd.
 func UnknownCommand(cmd *cobra.Command, word string) error {
-	hint := cmp.Or(suggestCommand(cmd, word), listCommands.With(strings.Fields(cmp.Or(CommandName(cmd), "commands"))))
-	if strings.ContainsAny(word, "|>;&") {
-		hint = operatorsNeedSpaces
-	}
-	return withCompatHint(cmd, word, &UsageError{Reason: fmt.Sprintf("unknown command %q", word), Hint: hint})
+	return guess.Command(cmd, word).UsageError(cmd, fmt.Sprintf("unknown command %q", word))
 }
 
 // CommandGroup makes cmd a command that only has subcommands.
@@ -138,16 +94,10 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 		return nil
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		var names []string
-		for _, sub := range cmd.Commands() {
-			if !sub.Hidden {
-				names = append(names, sub.Name())
-			}
-		}
-		return UsageErrorf(cmd, "a command is missing: want %s", strings.Join(names, ", "))
+		return UsageErrorf(cmd, "a command is missing: want %s", guess.SubcommandNames(cmd))
 	}
 	own := spec.Of(cmd)
-	cmd.Annotations = spec.Command{Traits: spec.Group | own.Traits&spec.Everyday, Topics: own.Topics}.Annotations()
+	cmd.Annotations = spec.Command{Traits: spec.Group | own.Traits&spec.ImpliesRun, Topics: own.Topics}.Annotations()
 	return cmd
 }
 
@@ -159,3 +109,5 @@ func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	use(name)
 	return nil
 }
+
+const operatorsNeedSpaces = guess.OperatorsNeedSpaces

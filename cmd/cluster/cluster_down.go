@@ -18,8 +18,9 @@ const endDemo hints.Hint = "the ensemble of the demo ends with its shell: `exit`
 func newClusterDown(a *cli.App) *cobra.Command {
 	var all, keep bool
 	cmd := &cobra.Command{
-		Use:   "down [NAME]",
-		Short: "Stop an ensemble and delete its data",
+		Use:        "down [NAME]",
+		SuggestFor: []string{"delete", "destroy", "rm", "remove", "stop"},
+		Short:      "Stop an ensemble and delete its data",
 		Long: `Stop a local cluster and delete its data.
 
 Without NAME it takes the cluster in use, and never another in its place. Afterwards, commands that

@@ -16,9 +16,10 @@ import (
 func newClusterLogs(a *cli.App) *cobra.Command {
 	var follow bool
 	cmd := &cobra.Command{
-		Use:   "logs [-f] [SERVER…]",
-		Short: "Print the logs of servers",
-		Long:  `Print the logs of a local cluster's servers, even if they are down.`,
+		Use:     "logs [-f] [SERVER…]",
+		Aliases: []string{"log"},
+		Short:   "Print the logs of servers",
+		Long:    `Print the logs of a local cluster's servers, even if they are down.`,
 		Example: `  zooctl cluster logs 2
   zooctl cluster logs -f`,
 		Annotations:       spec.LocalCluster(spec.Word.ZeroOrMore()),

@@ -10,8 +10,9 @@ import (
 
 func newClusterResume(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
-		Use:   "resume SERVER…",
-		Short: "Let paused servers continue",
+		Use:     "resume SERVER…",
+		Aliases: []string{"unpause"},
+		Short:   "Let paused servers continue",
 		Long: `Let paused servers continue.
 
 It returns when all reachable servers have a new write or, without a quorum, when they answer.`,

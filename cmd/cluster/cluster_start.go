@@ -12,7 +12,7 @@ func newClusterStart(a *cli.App) *cobra.Command {
 	return newNodeCommand(a, &cobra.Command{
 		Use:   "start SERVER…",
 		Short: "Start servers that are down",
-		Long: `Start stopped or killed servers again, with their data.
+		Long: `Start stopped or killed servers again, with their data. To create an ensemble, use 'cluster up'.
 
 leader and followers name the servers that were stopped or killed by that word.
 It returns when all running servers have a new write or, without a quorum, when they have started.`,

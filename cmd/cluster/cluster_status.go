@@ -10,8 +10,10 @@ import (
 
 func newClusterStatus(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "status [NAME]",
-		Short: "Show the servers of an ensemble",
+		Use:        "status [NAME]",
+		Aliases:    []string{"show", "info", "ps"},
+		SuggestFor: []string{"health", "members", "leader"},
+		Short:      "Show the servers of an ensemble",
 		Long: `Show the state of each server of a local cluster, and the links that are cut.
 
 A server is leader, follower, standalone, waiting for a quorum, paused, stopped, killed, or dead if

@@ -14,7 +14,7 @@ func newClusterStop(a *cli.App) *cobra.Command {
 		Short: "Stop servers",
 		Long: `Shut servers down cleanly with SIGTERM, and wait until they have ended.
 
-Their data stays, and 'cluster start' brings them back.`,
+Their data stays, and 'cluster start' brings them back. To remove the ensemble, use 'cluster down'.`,
 		Example: `  zooctl cluster stop followers
   zooctl cluster stop all`,
 		Annotations: spec.LocalCluster(spec.Word.OneOrMore()),

@@ -25,8 +25,10 @@ func newClusterUp(a *cli.App) *cobra.Command {
 	var wanted localcluster.Spec
 	var unique bool
 	cmd := &cobra.Command{
-		Use:   "up [NAME]",
-		Short: "Start an ensemble and wait until it is ready",
+		Use:        "up [NAME]",
+		Aliases:    []string{"create"},
+		SuggestFor: []string{"start", "new", "init"},
+		Short:      "Start an ensemble and wait until it is ready",
 		Long: `Start an ensemble on this machine, wait until it serves, and make it the default.
 
 It runs until 'cluster down', even if you log out. If the cluster exists, servers that are down

@@ -14,8 +14,9 @@ import (
 
 func newBarrierClear(a *cli.App) *cobra.Command {
 	return barrierToggleCommand(a, &cobra.Command{
-		Use:   "clear PATH",
-		Short: "Open a barrier for all waiters",
+		Use:        "clear PATH",
+		SuggestFor: []string{"open", "release", "remove", "delete", "rm"},
+		Short:      "Open a barrier for all waiters",
 		Long: `Open a barrier, so that all processes that wait there continue.
 
 This deletes the barrier's znode; if that has a value, 'undo' restores it. A barrier that is already

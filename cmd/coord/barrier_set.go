@@ -20,8 +20,10 @@ type barrierState struct {
 
 func newBarrierSet(a *cli.App) *cobra.Command {
 	return barrierToggleCommand(a, &cobra.Command{
-		Use:   "set PATH",
-		Short: "Close a barrier",
+		Use:        "set PATH",
+		Aliases:    []string{"close"},
+		SuggestFor: []string{"create"},
+		Short:      "Close a barrier",
 		Long: `Close a barrier, so that 'barrier wait' blocks until 'barrier clear'.
 
 The barrier is closed while its znode exists, as with Curator's DistributedBarrier and kazoo's

@@ -17,7 +17,8 @@ func newBarrierWait(a *cli.App) *cobra.Command {
 		Short: "Wait until a barrier is open",
 		Long: `Wait until a barrier is open, such as at the end of maintenance.
 
-The wait outlasts outages and lost sessions, and also ends if the barrier was open in between.`,
+The wait outlasts outages and lost sessions, and also ends if the barrier was open in between.
+To wait until N processes have arrived, use 'barrier enter'.`,
 		Example: `  zooctl barrier wait /maintenance && ./start.sh
   zooctl barrier wait /maintenance -w 10m`,
 		Annotations: spec.Reads(spec.Znode),

@@ -13,8 +13,10 @@ import (
 
 func newCounterAdd(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
-		Use:   "add PATH [N]",
-		Short: "Add to a counter",
+		Use:        "add PATH [N]",
+		Aliases:    []string{"incr", "inc", "increment", "incrby"},
+		SuggestFor: []string{"decr", "dec", "decrement", "sub"},
+		Short:      "Add to a counter",
 		Long: `Add N, or 1, to a counter and print the sum.
 
 N may be negative. A missing counter starts at 0. Processes that add at the same time get different

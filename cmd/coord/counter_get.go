@@ -14,8 +14,9 @@ import (
 
 func newCounterGet(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
-		Use:   "get PATH",
-		Short: "Print the value of a counter",
+		Use:     "get PATH",
+		Aliases: []string{"show", "read", "value"},
+		Short:   "Print the value of a counter",
 		Long: `Print the value of a counter.
 
 A znode without data counts as 0.

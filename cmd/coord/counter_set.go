@@ -13,8 +13,9 @@ import (
 
 func newCounterSet(a *cli.App) *cobra.Command {
 	return counterCommand(a, &cobra.Command{
-		Use:   "set PATH VALUE",
-		Short: "Set a counter to a value",
+		Use:        "set PATH VALUE",
+		SuggestFor: []string{"reset", "create", "init"},
+		Short:      "Set a counter to a value",
 		Long: `Set a counter, whatever its value was, and print the new value.
 
 A missing counter is created. If the value was no number, 'undo' restores it. To change only a value

@@ -4,18 +4,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
 func newElect(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "elect",
-		Short: "Elect one of many processes as the leader",
+		Use:     "elect",
+		Aliases: []string{"election", "leader"},
+		Short:   "Elect one of many processes as the leader",
 		Long: `Run a service on one machine, with standbys on others.
 
 When the leader is gone, the candidate that has waited longest takes over. Curator's LeaderLatch can
-take part.`,
+take part.
+
+'elect /PATH -- CMD' is short for 'elect run /PATH -- CMD'.`,
 		Example: `  zooctl elect run /leaders/billing --id "$(hostname)" -- ./billing
   zooctl elect who /leaders/billing`,
-		GroupID: cli.GroupRecipe,
+		GroupID:     cli.GroupRecipe,
+		Annotations: spec.Parent(spec.ImpliesRun),
 	}, newElectRun(a), newElectWho(a), newElectWatch(a), newElectResign(a))
 }

@@ -20,8 +20,9 @@ func newElectResign(a *cli.App) *cobra.Command {
 		now bool
 	)
 	cmd := &cobra.Command{
-		Use:   "resign PATH [--id ID] [-w TIME] [--now]",
-		Short: "Ask the leader to resign",
+		Use:        "resign PATH [--id ID] [-w TIME] [--now]",
+		SuggestFor: []string{"step-down", "stepdown", "leave", "failover"},
+		Short:      "Ask the leader to resign",
 		Long: `Ask the leader to hand over, and wait until its work has ended.
 
 A service that uses Curator's LeaderLatch ignores the request. --now deletes the znode of a leader

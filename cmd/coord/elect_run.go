@@ -21,8 +21,10 @@ func newElectRun(a *cli.App) *cobra.Command {
 	lead.Layout = recipes.Curator
 	candidate := holding.Candidate{WasSignalled: func() bool { return a.Shell.LastSignal.Swap(0) != 0 }}
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
-		Short: "Run a command while leading",
+		Use:        "run PATH [--id ID] [--rejoin] [--on-lost CMD] -- CMD [ARG…]",
+		Aliases:    []string{"exec", "campaign"},
+		SuggestFor: []string{"join", "start", "try"},
+		Short:      "Run a command while leading",
 		Long: `Run a command while this machine is the leader, and stand by until then.
 
 When CMD exits, zooctl resigns and exits with its status. With --rejoin it queues again instead,

@@ -23,8 +23,10 @@ type leaderChange struct {
 
 func newElectWatch(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "watch PATH",
-		Short: "Print the leader, and every change",
+		Use:        "watch PATH",
+		Aliases:    []string{"observe"},
+		SuggestFor: []string{"listen"},
+		Short:      "Print the leader, and every change",
 		Long: `Follow an election, with a line for each new leader.
 
 A line has the leader's ID and fencing token, or "-" and 0 if there is no leader. JSON adds the

@@ -16,7 +16,7 @@ import (
 func newElectWho(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "who PATH",
-		Aliases: []string{"ls"},
+		Aliases: []string{"ls", "leader", "status", "list", "show", "get"},
 		Short:   "Print the leader",
 		Long: `Print the ID of the current leader.
 

@@ -8,8 +8,9 @@ import (
 
 func newGroup(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "group",
-		Short: "Keep lists of running processes",
+		Use:        "group",
+		SuggestFor: []string{"service", "services", "discovery"},
+		Short:      "Keep lists of running processes",
 		Long: `Keep a list of the running instances of a service.
 
 A process is a member while it lives and is healthy. Curator's GroupMember uses the same znodes. A

@@ -20,8 +20,10 @@ import (
 func newGroupJoin(a *cli.App) *cobra.Command {
 	var j joinFlags
 	cmd := &cobra.Command{
-		Use:   "join PATH [ID] [--data VALUE] [--health CMD] [--pid PID | -- CMD [ARG…]]",
-		Short: "Join a group",
+		Use:        "join PATH [ID] [--data VALUE] [--health CMD] [--pid PID | -- CMD [ARG…]]",
+		Aliases:    []string{"register"},
+		SuggestFor: []string{"add", "run"},
+		Short:      "Join a group",
 		Long: `Be a member of a group while a command or script runs.
 
 The member leaves when CMD or the process of --pid ends, or else at a signal. The exit status is

@@ -24,9 +24,10 @@ type member struct {
 func newGroupLs(a *cli.App) *cobra.Command {
 	var long bool
 	cmd := &cobra.Command{
-		Use:     "ls PATH [-l]",
-		Aliases: []string{"list"},
-		Short:   "List the members of a group",
+		Use:        "ls PATH [-l]",
+		Aliases:    []string{"list", "members", "status", "who", "show"},
+		SuggestFor: []string{"get"},
+		Short:      "List the members of a group",
 		Long: `List the members of a group.
 
 A group without members is no error.`,

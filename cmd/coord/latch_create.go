@@ -20,8 +20,10 @@ const inspectTaken hints.Hint = "`zooctl tree {path}` shows what is there; if it
 
 func newLatchCreate(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "create PATH N",
-		Short: "Create a latch that opens after N hits",
+		Use:        "create PATH N",
+		Aliases:    []string{"init"},
+		SuggestFor: []string{"set"},
+		Short:      "Create a latch that opens after N hits",
 		Long: `Create a latch that opens after N hits.
 
 Missing parents are created too. Remove a used latch with 'rm -r'.

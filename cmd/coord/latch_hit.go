@@ -16,8 +16,10 @@ import (
 func newLatchHit(a *cli.App) *cobra.Command {
 	id := recipelayout.NewID()
 	cmd := &cobra.Command{
-		Use:   "hit PATH [--id ID]",
-		Short: "Count one hit for a latch",
+		Use:        "hit PATH [--id ID]",
+		Aliases:    []string{"countdown", "count-down"},
+		SuggestFor: []string{"done", "decr"},
+		Short:      "Count one hit for a latch",
 		Long: `Count one hit for a latch, without waiting.
 
 The Nth hit opens the latch, and later hits have no effect.`,

@@ -10,8 +10,9 @@ import (
 
 func newLatchWait(a *cli.App) *cobra.Command {
 	return waiterCommand(a, &cobra.Command{
-		Use:   "wait PATH [-w TIME]",
-		Short: "Wait until a latch is open",
+		Use:     "wait PATH [-w TIME]",
+		Aliases: []string{"await"},
+		Short:   "Wait until a latch is open",
 		Long: `Wait until a latch has had all its hits.
 
 The latch may be created later. The wait outlasts outages and lost sessions.

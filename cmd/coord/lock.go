@@ -9,15 +9,19 @@ import (
 
 func newLock(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "lock",
-		Short: "Let processes on several machines take turns",
+		Use:        "lock",
+		Aliases:    []string{"locks", "mutex"},
+		SuggestFor: []string{"flock"},
+		Short:      "Run a job on one machine at a time",
 		Long: `Run a job on one machine at a time.
 
 Clients get a lock in the order in which they asked. The locks of Apache Curator, kazoo and
-go-zookeeper on the same path are excluded too.`,
+go-zookeeper on the same path are excluded too.
+
+'lock /PATH -- CMD' is short for 'lock run /PATH -- CMD'.`,
 		Example: `  zooctl lock run /locks/nightly -- ./nightly.sh
   zooctl lock ls /locks/nightly`,
 		GroupID:     cli.GroupRecipe,
-		Annotations: spec.Parent(spec.Everyday),
+		Annotations: spec.Parent(spec.ImpliesRun),
 	}, newLockRun(a), newLockHold(a), newLockCheck(a), newLockRelease(a), newLockLs(a), newLockAsk(a), newLockContended(a), newLockBreak(a), newLockDoctor(a))
 }

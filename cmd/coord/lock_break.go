@@ -21,8 +21,9 @@ var errNoHolder = errtext.New(ops.ErrNoNode, "no client holds it")
 
 func newLockBreak(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "break PATH [CLIENT]",
-		Short: "Take a lock away from its holder",
+		Use:        "break PATH [CLIENT]",
+		SuggestFor: []string{"unlock", "force-unlock", "steal", "rm", "delete", "clear"},
+		Short:      "Take a lock away from its holder",
 		Long: `Take a lock away from a holder that is stuck, and print the holder.
 
 With CLIENT, a name or znode from 'lock ls', it removes that client from the queue instead. On a

@@ -29,8 +29,9 @@ type releasedLocks struct {
 
 func newLockRelease(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "release [PATH…]",
-		Short: "Release the locks of a script before it ends",
+		Use:        "release [PATH…]",
+		SuggestFor: []string{"unlock"},
+		Short:      "Release the locks of a script before it ends",
 		Long: `Release the locks of 'lock hold' before the script ends, all of them or those at PATH.
 
 It returns once other clients can get the locks. The output is a line for eval.

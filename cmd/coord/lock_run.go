@@ -19,8 +19,10 @@ func newLockRun(a *cli.App) *cobra.Command {
 	lock.Layout = recipes.Curator
 	shared := false
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "run PATH… [-n|--try] [-w TIME] [--shared] -- CMD [ARG…]",
-		Short: "Run a command while holding a lock",
+		Use:        "run PATH… [-n|--try] [-w TIME] [--shared] -- CMD [ARG…]",
+		Aliases:    []string{"exec"},
+		SuggestFor: []string{"try", "acquire", "take", "with"},
+		Short:      "Run a command while holding a lock",
 		Long: `Wait for a lock, run a command, and release the lock, as flock does on one machine.
 
 Waiters are served in order. With several paths zooctl takes all locks or none, so clients that

@@ -4,18 +4,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
 func newSemaphore(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "semaphore",
-		Short: "Limit how many processes on all machines work at once",
+		Use:     "semaphore",
+		Aliases: []string{"sem"},
+		Short:   "Limit how many processes on all machines work at once",
 		Long: `Limit how many jobs run at once, across all machines.
 
 A semaphore has N permits, and clients queue for them. Curator's InterProcessSemaphoreV2 shares the
-permits.`,
+permits.
+
+'semaphore /PATH -- CMD' is short for 'semaphore run /PATH -- CMD'.`,
 		Example: `  zooctl semaphore run /limits/downloads --permits 3 -- ./download.sh
   zooctl semaphore ls /limits/downloads`,
-		GroupID: cli.GroupRecipe,
+		GroupID:     cli.GroupRecipe,
+		Annotations: spec.Parent(spec.ImpliesRun),
 	}, newSemaphoreRun(a), newSemaphoreTake(a), newSemaphoreGive(a), newSemaphoreLs(a))
 }

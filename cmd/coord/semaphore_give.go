@@ -15,8 +15,9 @@ import (
 func newSemaphoreGive(a *cli.App) *cobra.Command {
 	var p namedPermit
 	cmd := &cobra.Command{
-		Use:   "give PATH --id ID",
-		Short: "Give back a permit of 'semaphore take'",
+		Use:        "give PATH --id ID",
+		SuggestFor: []string{"release"},
+		Short:      "Give back a permit of 'semaphore take'",
 		Long: `Give back the permit that 'semaphore take' has assigned to an ID.
 
 If the ID has none, zooctl says so and exits with 0. So a machine can run this at every boot.`,

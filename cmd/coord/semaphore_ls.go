@@ -55,7 +55,7 @@ type semaphore struct {
 func newSemaphoreLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "ls PATH",
-		Aliases: []string{"list"},
+		Aliases: []string{"list", "status", "who", "show", "info", "holders"},
 		Short:   "List the holders of permits, and the waiters",
 		Long: `Show who holds the permits of a semaphore, and who waits for one.
 

@@ -12,8 +12,10 @@ func newSemaphoreRun(a *cli.App) *cobra.Command {
 	permits := 0
 	var permit lockFlags
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:   "run PATH --permits N [-n|--try] [-w TIME] -- CMD [ARG…]",
-		Short: "Run a command while holding one of N permits",
+		Use:        "run PATH --permits N [-n|--try] [-w TIME] -- CMD [ARG…]",
+		Aliases:    []string{"exec"},
+		SuggestFor: []string{"acquire", "try", "create"},
+		Short:      "Run a command while holding one of N permits",
 		Long: `Run a command once a permit is free, so that at most N run at once on all machines.
 
 The --permits of the last command to start applies to all. If the number shrinks, running commands

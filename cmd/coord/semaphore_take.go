@@ -43,8 +43,9 @@ func newSemaphoreTake(a *cli.App) *cobra.Command {
 		try     bool
 	)
 	cmd := &cobra.Command{
-		Use:   "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
-		Short: "Take a permit that stays until it is given back",
+		Use:        "take PATH --id ID [--permits N] [-n|--try] [-w TIME]",
+		SuggestFor: []string{"acquire"},
+		Short:      "Take a permit that stays until it is given back",
 		Long: `Take a permit that outlasts the process and a reboot, such as for a rolling restart.
 
 The permit belongs to ID and never expires. 'semaphore give' releases it, from any machine. If the

@@ -30,6 +30,9 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 		if sub == nil && cmd != root && !spec.Has(cmd, spec.Group) {
 			break // an argument, as in 'undo 3'
 		}
+		if sub == nil && spec.Has(cmd, spec.ImpliesRun) && strings.HasPrefix(words[at], "/") {
+			break
+		}
 		names, next = append(names, at), at+1
 		if sub == nil {
 			return names, false

@@ -17,8 +17,9 @@ import (
 func newPoolInit(a *cli.App) *cobra.Command {
 	var s pool.Settings
 	cmd := &cobra.Command{
-		Use:   "init PATH",
-		Short: "Create a pool, or change its settings",
+		Use:        "init PATH",
+		SuggestFor: []string{"create"},
+		Short:      "Create a pool, or change its settings",
 		Long: `Create a pool with settings other than the defaults, or change those of a pool.
 
 Only the settings that you give change. Existing tasks keep their number of tries.`,

@@ -16,8 +16,10 @@ import (
 func newQueueLen(a *cli.App) *cobra.Command {
 	var flags queueFlags
 	cmd := &cobra.Command{
-		Use:   "len PATH",
-		Short: "Count the items of a queue",
+		Use:        "len PATH",
+		Aliases:    []string{"length", "size", "count"},
+		SuggestFor: []string{"llen"},
+		Short:      "Count the items of a queue",
 		Long: `Print how many items of a queue are waiting, taken or delayed.
 
 JSON counts each state, and the dead letters. This is fast even for a long queue.`,

@@ -20,7 +20,7 @@ func newQueueLs(a *cli.App) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:     "ls PATH",
-		Aliases: []string{"list"},
+		Aliases: []string{"list", "status", "show"},
 		Short:   "List the items of a queue",
 		Long: `List the items of a queue, in the order in which they will be taken.
 

@@ -15,8 +15,10 @@ import (
 func newQueuePeek(a *cli.App) *cobra.Command {
 	var flags queueFlags
 	cmd := &cobra.Command{
-		Use:   "peek PATH",
-		Short: "Print the next item of a queue without taking it",
+		Use:        "peek PATH",
+		Aliases:    []string{"head"},
+		SuggestFor: []string{"get"},
+		Short:      "Print the next item of a queue without taking it",
 		Long: `Print the next item of a queue, and leave it there.
 
 Exit codes:

@@ -36,8 +36,9 @@ func newQueuePop(a *cli.App) *cobra.Command {
 		opts  popOptions
 	)
 	cmd := &cobra.Command{
-		Use:   "pop PATH [-n N|--all] [-w TIME]",
-		Short: "Take items from a queue and print them",
+		Use:        "pop PATH [-n N|--all] [-w TIME]",
+		SuggestFor: []string{"get", "take", "dequeue", "receive", "consume", "lpop", "rpop", "blpop"},
+		Short:      "Take items from a queue and print them",
 		Long: `Take items out of a queue and print them. To keep items whose processing fails, use
 'queue work'.
 

@@ -29,9 +29,10 @@ func newQueuePush(a *cli.App) *cobra.Command {
 		many  stdinFlags
 	)
 	cmd := &cobra.Command{
-		Use:     "push PATH [VALUE|-] [--lines|-0]",
-		Aliases: []string{"submit"},
-		Short:   "Add items to a queue",
+		Use:        "push PATH [VALUE|-] [--lines|-0]",
+		Aliases:    []string{"submit", "put", "add", "enqueue", "send"},
+		SuggestFor: []string{"create", "publish", "lpush", "rpush"},
+		Short:      "Add items to a queue",
 		Long: `Add items to a queue, which is created if it is missing.
 
 The item is VALUE, stdin for "-", or --file. --lines and -0 push many items as they arrive, and

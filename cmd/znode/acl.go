@@ -18,8 +18,10 @@ import (
 
 func newACL(a *cli.App) *cobra.Command {
 	return cli.CommandGroup(&cobra.Command{
-		Use:   "acl",
-		Short: "Show and change access control lists",
+		Use:        "acl",
+		Aliases:    []string{"acls"},
+		SuggestFor: []string{"chmod", "chown", "permissions"},
+		Short:      "Show and change access control lists",
 		Long: `Control who may read and change znodes.
 
 A znode does not inherit the access control list (ACL) of its parent. An ENTRY of an ACL is

@@ -10,8 +10,9 @@ import (
 
 func newACLAdd(a *cli.App) *cobra.Command {
 	return aclChange(a, &cobra.Command{
-		Use:   "add PATH ENTRY…",
-		Short: "Add entries to the ACL of a znode",
+		Use:        "add PATH ENTRY…",
+		SuggestFor: []string{"grant", "allow"},
+		Short:      "Add entries to the ACL of a znode",
 		Long: `Add entries to the ACL of a znode, and keep the other entries.
 
 An entry replaces the one that the same identity has. 'zooctl help acl' explains ENTRY.`,

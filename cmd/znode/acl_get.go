@@ -17,8 +17,9 @@ import (
 func newACLGet(a *cli.App) *cobra.Command {
 	recursive := false
 	cmd := &cobra.Command{
-		Use:   "get PATH…",
-		Short: "Print the ACLs of znodes",
+		Use:     "get PATH…",
+		Aliases: []string{"ls", "list", "show"},
+		Short:   "Print the ACLs of znodes",
 		Long: `Print the ACLs of znodes, one entry per line, in the form that 'acl set' takes.
 
 Servers hide password hashes from clients without the admin permission.`,

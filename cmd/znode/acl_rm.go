@@ -17,8 +17,9 @@ import (
 func newACLRm(a *cli.App) *cobra.Command {
 	var which aclFlags
 	cmd := &cobra.Command{
-		Use:   "rm PATH SCHEME:ID…",
-		Short: "Remove an identity from the ACL of a znode",
+		Use:        "rm PATH SCHEME:ID…",
+		SuggestFor: []string{"remove", "delete", "del", "revoke", "deny"},
+		Short:      "Remove an identity from the ACL of a znode",
 		Long: `Remove an identity from the ACL of a znode.
 
 digest:bob stands for every password of bob. An identity that no ACL has is named on stderr. The

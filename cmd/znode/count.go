@@ -22,8 +22,9 @@ type znodeCount struct {
 
 func newCount(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "count [PATH…]",
-		Short: "Count the znodes below a path",
+		Use:        "count [PATH…]",
+		SuggestFor: []string{"dbsize", "wc"},
+		Short:      "Count the znodes below a path",
 		Long: `Count the znodes below PATH, at all levels.
 
 Without PATH it counts below the shell's working directory, or the root.

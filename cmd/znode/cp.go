@@ -21,8 +21,9 @@ func newCp(a *cli.App) *cobra.Command {
 	var maps, omit []string
 	var noCounters bool
 	cmd := &cobra.Command{
-		Use:   "cp FROM TO",
-		Short: "Copy a subtree to another path, ensemble, file or folder",
+		Use:        "cp FROM TO",
+		SuggestFor: []string{"copy", "clone", "migrate"},
+		Short:      "Copy a subtree to another path, ensemble, file or folder",
 		Long: `Copy a subtree, with its data, ACLs and counters, to another path, ensemble, file or
 folder.
 

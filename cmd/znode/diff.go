@@ -18,8 +18,9 @@ import (
 func newDiff(a *cli.App) *cobra.Command {
 	var ignore []string
 	cmd := &cobra.Command{
-		Use:   "diff A B",
-		Short: "Compare two subtrees, exported files or folders",
+		Use:     "diff A B",
+		Aliases: []string{"compare"},
+		Short:   "Compare two subtrees, exported files or folders",
 		Long: `Compare the data and ACLs of two subtrees, files or folders, and print what would turn
 A into B.
 

@@ -20,8 +20,9 @@ func newDu(a *cli.App) *cobra.Command {
 	var depth, limit int
 	var summarize, withUnits, patterns bool
 	cmd := &cobra.Command{
-		Use:   "du [PATH…]",
-		Short: "Show which subtrees hold the most data",
+		Use:        "du [PATH…]",
+		SuggestFor: []string{"size", "usage"},
+		Short:      "Show which subtrees hold the most data",
 		Long: `Find the subtrees that hold the most data, largest first.
 
 Without PATH it measures the shell's working directory, or the root.

@@ -30,8 +30,9 @@ func newExport(a *cli.App) *cobra.Command {
 	var opts backup.ExportOptions
 	var ignore []string
 	cmd := &cobra.Command{
-		Use:   "export PATH [FILE]",
-		Short: "Write a subtree to a file, with ACLs",
+		Use:        "export PATH [FILE]",
+		SuggestFor: []string{"backup", "dump", "save"},
+		Short:      "Back up a subtree to a file, with ACLs",
 		Long: `Back up a subtree with its data, ACLs and counters, to FILE, or for "-" or without
 FILE to stdout. 'import' restores it.
 

@@ -27,8 +27,9 @@ type grepFlags struct {
 func newGrep(a *cli.App) *cobra.Command {
 	var g grepFlags
 	cmd := &cobra.Command{
-		Use:   "grep RE [PATH…]",
-		Short: "Search the data of znodes for a regular expression",
+		Use:        "grep RE [PATH…]",
+		SuggestFor: []string{"search"},
+		Short:      "Search the data of znodes for a regular expression",
 		Long: `Search the values at and below PATH, and print each matching line with its path and
 line number.
 

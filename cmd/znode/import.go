@@ -36,8 +36,9 @@ func newImport(a *cli.App) *cobra.Command {
 		maps []string
 	)
 	cmd := &cobra.Command{
-		Use:   "import FILE|DIR|- [PATH]",
-		Short: "Create a subtree from an exported file or a folder",
+		Use:        "import FILE|DIR|- [PATH]",
+		SuggestFor: []string{"restore", "load"},
+		Short:      "Restore a subtree from an exported file or directory",
 		Long: `Restore a subtree from an export or a folder, at its old path or at PATH.
 
 It also reads the JSON of zk_shell and zoocreeper, folders made by hand, and disk:DIR. Equal znodes

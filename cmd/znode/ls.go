@@ -37,9 +37,10 @@ type listStyle struct {
 func newLs(a *cli.App) *cobra.Command {
 	var l lsFlags
 	cmd := &cobra.Command{
-		Use:     "ls [PATH…]",
-		Aliases: []string{"list"},
-		Short:   "List the children of znodes",
+		Use:        "ls [PATH…]",
+		Aliases:    []string{"list", "children", "dir"},
+		SuggestFor: []string{"keys", "scan", "kv", "ll"},
+		Short:      "List the children of znodes",
 		Long: `List the children of znodes, by default those of the shell's working directory or the
 root.
 
@@ -54,7 +55,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 		Example: `  zooctl ls /app
   zooctl ls -l -R /app --sort size --limit 10`,
 		GroupID:     cli.GroupZnode,
-		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.IfEmpty("no children"), spec.Everyday),
+		Annotations: spec.Reads(spec.Pattern.ZeroOrMore(), spec.Like("ls"), spec.IfEmpty("no children")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch _, known := sortOrders[l.order]; {
 			case !known:

@@ -18,8 +18,9 @@ import (
 func newMv(a *cli.App) *cobra.Command {
 	var opts backup.ImportOptions
 	cmd := &cobra.Command{
-		Use:   "mv FROM TO",
-		Short: "Move a subtree to another path, ensemble, file or folder",
+		Use:        "mv FROM TO",
+		SuggestFor: []string{"move", "rename"},
+		Short:      "Move a subtree to another path, ensemble, file or folder",
 		Long: `Move or rename a subtree, with its data and ACLs.
 
 TO is the new path, not its parent, and must not overlap FROM. FROM is a subtree of an ensemble.

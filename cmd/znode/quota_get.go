@@ -15,8 +15,9 @@ import (
 
 func newQuotaGet(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "get [PATH]",
-		Short: "Show quotas and what is used of them",
+		Use:     "get [PATH]",
+		Aliases: []string{"ls", "list", "show", "status"},
+		Short:   "Show quotas and what is used of them",
 		Long: `Show the quotas at and below PATH, or all, and how much of each is used.
 
 Exit codes:

@@ -13,8 +13,9 @@ import (
 
 func newQuotaRm(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "rm PATH",
-		Short: "Remove the limits of a subtree",
+		Use:        "rm PATH",
+		SuggestFor: []string{"remove", "delete", "del", "clear", "unset"},
+		Short:      "Remove the limits of a subtree",
 		Long: `Remove the quota of a subtree, or only some of its limits.
 
 The znodes stay.`,

@@ -31,8 +31,9 @@ var quotaLimits = []quotaLimit{
 func newQuotaSet(a *cli.App) *cobra.Command {
 	var limits ops.Quota
 	cmd := &cobra.Command{
-		Use:   "set PATH",
-		Short: "Limit a subtree",
+		Use:        "set PATH",
+		SuggestFor: []string{"add", "create"},
+		Short:      "Limit a subtree",
 		Long: `Limit the znodes or bytes of a subtree.
 
 Limits that you do not give stay as they are, and -1 means none. Quotas cannot be nested.`,

@@ -19,8 +19,9 @@ func newRm(a *cli.App) *cobra.Command {
 	opts := ops.RemoveOptions{Version: ops.Any, ExactVersion: true}
 	var force, dryRun bool
 	cmd := &cobra.Command{
-		Use:   "rm PATH…",
-		Short: "Delete znodes",
+		Use:        "rm PATH…",
+		SuggestFor: []string{"remove", "unlink", "destroy", "purge"},
+		Short:      "Delete znodes",
 		Long: `Delete znodes, or with -r whole subtrees.
 
 On a terminal, -r and patterns show the number of znodes and ask first. 'undo' restores up to

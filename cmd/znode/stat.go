@@ -25,8 +25,10 @@ func newStat(a *cli.App) *cobra.Command {
 	owner := false
 	var admin adminPort
 	cmd := &cobra.Command{
-		Use:   "stat PATH…",
-		Short: "Show the metadata (Stat) of znodes",
+		Use:        "stat PATH…",
+		Aliases:    []string{"describe"},
+		SuggestFor: []string{"info", "inspect", "metadata"},
+		Short:      "Show the metadata (Stat) of znodes",
 		Long: `Show the versions, zxids, times, owner, size and number of children of znodes.
 
 Several znodes make a table. ` + adminHelp,

@@ -32,8 +32,9 @@ type txnStep struct {
 
 func newTxn(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "txn [FILE|-]",
-		Short: "Apply several operations together, or none of them",
+		Use:        "txn [FILE|-]",
+		SuggestFor: []string{"multi", "batch"},
+		Short:      "Apply several operations together, or none of them",
 		Long: `Apply several operations in one transaction: all of them, or none.
 
 FILE or stdin has one operation per line:

@@ -37,8 +37,9 @@ type undoResult struct {
 func newUndo(a *cli.App) *cobra.Command {
 	var opts journal.UndoOptions
 	cmd := &cobra.Command{
-		Use:   "undo [N [PATH]]",
-		Short: "Restore znodes as they were before a command",
+		Use:        "undo [N [PATH]]",
+		SuggestFor: []string{"rollback", "revert", "undelete"},
+		Short:      "Restore znodes as they were before a command",
 		Long: `Take back your last change on this ensemble, or number N of 'undo ls'.
 
 It restores data and ACLs, but no ephemeral znodes. With PATH it restores only that subtree, and

@@ -12,7 +12,7 @@ import (
 func newUndoLs(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "ls",
-		Aliases: []string{"list"},
+		Aliases: []string{"list", "history", "log"},
 		Short:   "List the commands that can be undone",
 		Long: `List the commands that you can undo, the latest first.
 

@@ -43,7 +43,7 @@ var traitAnnotations = [...]struct {
 	{Group, "group", "yes"},
 	{NamesNewZnodes, "names", "new"},
 	{CreatesNothing, "creates", "nothing"},
-	{Everyday, "everyday", "yes"},
+	{ImpliesRun, "implies", "run"},
 	{Creates, "creates", "znode"},
 	{Deletes, "deletes", "znode"},
 	{Watches, "watches", "znodes"},

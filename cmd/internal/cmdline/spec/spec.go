@@ -77,9 +77,8 @@ const (
 	// CreatesNothing marks a write command that never creates its znode, and may succeed if the znode is
 	// missing.
 	CreatesNothing
-	// Everyday marks a command that gets a description in the help overview. Other commands are listed by
-	// name only.
-	Everyday
+	// ImpliesRun marks a group for which "GROUP /PATH -- CMD" is short for "GROUP run /PATH -- CMD".
+	ImpliesRun
 	// Creates marks a command that creates its znode. It enables the hint for an existing znode.
 	Creates
 	// Deletes marks a command that deletes its znodes. It enables the hints for a non-empty or recreated
@@ -147,7 +146,7 @@ func WritesWith(flags ...string) Option {
 	return option(func(c *Command) { c.WriteFlags = append(c.WriteFlags, flags...) })
 }
 
-// Parent declares a group of commands, which takes only [Topic] and [Everyday].
+// Parent declares a group of commands, which takes only [Topic] and [ImpliesRun].
 func Parent(options ...Option) map[string]string { return declare(AccessNone, options) }
 
 // Local declares a command that opens no ZooKeeper session.

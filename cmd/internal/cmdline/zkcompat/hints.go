@@ -50,6 +50,12 @@ var hintsByWord = map[string]hints.Hint{
 	"semaphore ls -f": followRecipe,
 	"queue ls -f":     followRecipe,
 	"pool ls -f":      followPool,
+	"queue wait":      awaitEmptyQueue,
+	"get -r":          readTree,
+	"get -R":          readTree,
+	"get --recursive": readTree,
+	"get --watch":     watchValues,
+	"ls --watch":      watchZnode,
 	"apply -f":        applyFile,
 
 	// flock
@@ -78,6 +84,10 @@ var hintsByWord = map[string]hints.Hint{
 	"session_endpoint":   showOwner,
 	"session_info":       showIdentities,
 	"exec":               "did you mean '!COMMAND'? The system's shell runs it",
+
+	// kubectl and consul
+	"config …":      manageContexts,
+	"get --recurse": readTree,
 
 	// etcdctl
 	"put":          putValue,

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-const readHelp hints.Hint = "`zooctl help {command}` explains it"
+const readHelp hints.Hint = "run `zooctl help {command}` for usage"
 
 // Failure adds the operation and path to an error that does not already carry them.
 type Failure struct {

@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zooctl/zooctl/cmd/cli/internal/nearest"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+)
+
+const valueAfterDash hints.Hint = "as in `zooctl {command} PATH -- VALUE`"
+
+var (
+	// longFlag matches what a user could have meant as the name of a long flag.
+	longFlag = lazyregexp.New(`^--[a-zA-Z][a-z_-]{0,30}(\d{0,2}|[A-Z][a-z]+)$`)
+	// shortFlags matches one shorthand, or a few combined ones.
+	shortFlags = lazyregexp.New(`^-[a-zA-Z]{1,3}$`)
+)
+
+// FlagError turns cobra's error about a flag into a UsageError.
+func (a *App) FlagError(cmd *cobra.Command, err error) error {
+	if word := cmd.Flags().Arg(0); word != "" && cmd.HasSubCommands() && (len(spec.Of(cmd).Args) == 0 || len(guess.Misspelled(cmd, word)) > 0) {
+		return UnknownCommand(cmd, word) // the flag may be valid for the subcommand that was meant
+	}
+	if bad, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		if bad.GetSpecifiedShortnames() == "" {
+			return a.unknownFlag(cmd, "--"+bad.GetSpecifiedName())
+		}
+		return a.unknownFlag(cmd, "-"+bad.GetSpecifiedName())
+	}
+	if bad, ok := errors.AsType[*pflag.InvalidSyntaxError](err); ok {
+		return dashValueError(cmd, "unknown flag "+abbreviate(bad.GetSpecifiedFlag()))
+	}
+	if bad, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
+		return UsageErrorf(cmd, "flag --%s needs a value", bad.GetFlag().Name)
+	}
+	if bad, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		return cmp.Or(a.checkValueReadAsFlag(cmd, bad.GetFlag().Name),
+			UsageErrorf(cmd, "flag --%s: %s", bad.GetFlag().Name, invalidValue(bad.GetFlag(), bad.GetValue(), bad.Unwrap())))
+	}
+	return UsageErrorf(cmd, "%v", err)
+}
+
+// unknownFlag returns the usage error for an unknown flag, with a suggestion if possible.
+func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
+	word, inShell := cmp.Or(a.Line.parsed.UnknownWord(), flag), zkcompat.InShell(cmd)
+	reason, isLong := "unknown flag "+flag, strings.HasPrefix(flag, "--")
+	switch {
+	case strings.Trim(word[1:], "0123456789.") == "":
+		return dashValueError(cmd, "unknown flag "+word)
+	case isLong && !longFlag().MatchString(flag):
+		return dashValueError(cmd, "unknown flag "+abbreviate(flag))
+	}
+	s := guess.Suggestion{Hint: zkcompat.Hint(strings.TrimSpace(CommandName(cmd)+" "+flag), inShell)}
+	similar := similarFlag(cmd, word)
+	takesText := spec.Of(cmd).Takes(spec.Word) && !spec.Has(cmd, spec.Program)
+	switch wordHint := zkcompat.Hint(word, inShell); {
+	case wordHint != "" && word != flag: // one dash and a long name
+		s.Hint = wordHint
+	case a.Line.parsed.PrecedesCommand(flag):
+		s.Hint = "put the flags of a command after its name"
+	case token.IsNumber(flag), takesText && similar == "" && !isLong && !shortFlags().MatchString(word):
+		return dashValueError(cmd, reason)
+	case s.Hint != "":
+	case similar != "":
+		s = guess.Suggestion{Hint: "did you mean '" + similar + "'?", Example: guess.Example(cmd, similar)}
+	default:
+		// This invocation's tree has only one top-level command, so look for siblings in a complete tree.
+		withSiblings, _, _ := a.Command(nil).Find(strings.Fields(CommandName(cmd)))
+		s = guess.FlagOwner(withSiblings, flag)
+	}
+	if a.lacksValue(cmd) {
+		s.Hint = strings.TrimPrefix(s.Hint+"; "+dashValueHint(cmd), "; ")
+		s.Hint = strings.Replace(s.Hint, "?; ", "? ", 1)
+	}
+	s.Hint = cmp.Or(s.Hint, failure.HelpHint(CommandName(cmd)))
+	return s.UsageError(cmd, reason)
+}
+
+// similarFlag returns the flag of cmd that word is a synonym or a misspelling of, or "".
+func similarFlag(cmd *cobra.Command, word string) string {
+	word, _, _ = strings.Cut(word, "=")
+	name := strings.TrimLeft(word, "-")
+	for _, typed := range []string{word, "--" + name} {
+		if flag, _ := guess.FlagSynonym(cmd, typed); flag != "" {
+			return flag
+		}
+	}
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, f.Name, f.Shorthand)
+		}
+	})
+	near := nearest.Name(name, names)
+	return strings.Repeat("-", min(len(near), 2)) + near
+}
+
+// takesValue reports whether cmd has the arguments PATH [VALUE|-].
+func takesValue(cmd *cobra.Command) bool {
+	return spec.Has(cmd, spec.ReadsInput) && spec.Of(cmd).Takes(spec.Word)
+}
+
+// lacksValue reports whether cmd takes a value, and the line has only flags after the path. One of these flags
+// may have been meant as the value.
+func (a *App) lacksValue(cmd *cobra.Command) bool {
+	tokens := a.Line.parsed.Tokens
+	isArgument := func(t token.Token) bool { return t.Kind == token.Argument }
+	path := slices.IndexFunc(tokens, isArgument)
+	return takesValue(cmd) && path >= 0 && path < len(tokens)-1 && !slices.ContainsFunc(tokens[path+1:], isArgument)
+}
+
+// checkValueReadAsFlag is for a flag with an invalid value. It returns an error if the whole word was probably
+// meant as the command's value: "-very secret" is parsed as -v with the value "ery secret".
+func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
+	for _, t := range a.Line.parsed.Tokens {
+		attached := t.Value != "" && !strings.HasPrefix(t.Word, "--") && strings.HasSuffix(t.Word, t.Value)
+		if t.Is(name) && attached && a.lacksValue(cmd) {
+			return dashValueError(cmd, abbreviate(t.Word)+" is read as flag "+t.Name+" with an invalid value")
+		}
+	}
+	return nil
+}
+
+func dashValueError(cmd *cobra.Command, reason string) error {
+	if cmd.HasSubCommands() || spec.Has(cmd, spec.Program) { // here, "--" does not introduce a value
+		return UsageErrorf(cmd, "%s", reason)
+	}
+	return guess.Suggestion{Hint: dashValueHint(cmd)}.UsageError(cmd, reason)
+}
+
+func dashValueHint(cmd *cobra.Command) string {
+	const hint = "a value that begins with - goes after '--'"
+	if takesValue(cmd) {
+		return hint + ", " + valueAfterDash.With(strings.Fields(CommandName(cmd)))
+	}
+	return hint
+}
+
+// abbreviate returns just enough of word for the user to recognize it. The word may be a password or a private
+// key, and stderr often goes to a log.
+func abbreviate(word string) string {
+	const shown = 3 // characters after the dashes
+	text := strings.TrimLeft(word, "-")
+	for i, r := range text {
+		if i >= shown || unicode.IsSpace(r) {
+			return strings.TrimSuffix(word, text[i:]) + "…"
+		}
+	}
+	return word
+}
+
+// invalidValue explains why value is invalid for flag.
+func invalidValue(flag *pflag.Flag, value string, why error) string {
+	switch flag.Value.Type() {
+	case "int", "int32", "int64", "uint", "uint64", "count":
+		if errors.Is(why, strconv.ErrRange) || token.IsNumber(value) {
+			return fmt.Sprintf("%q is out of range", value)
+		}
+		return fmt.Sprintf("must be an integer, got %q", value)
+	case "bool":
+		return fmt.Sprintf("%q is neither true nor false", value)
+	case "secret": // the value may be the secret itself
+		return why.Error()
+	}
+	return fmt.Sprintf("%q is %v", value, why)
+}

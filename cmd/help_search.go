@@ -1,0 +1,70 @@
+package cmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
+)
+
+// showNamedHelp shows the topic or command that words name. If there is none, it searches the help.
+func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words []string) error {
+	for _, t := range topics {
+		if len(words) == 1 && words[0] == t.name {
+			return showPage(ctx, a, func(p *helpPage) { p.topic(t, a, root) })
+		}
+	}
+	at := Tree() // includes the shell-only commands
+	for _, word := range words {
+		i := slices.IndexFunc(at.Commands(), func(c *cobra.Command) bool { return c.Name() == word || c.HasAlias(word) })
+		if i >= 0 {
+			at = at.Commands()[i]
+			continue
+		}
+		query := strings.Join(words, " ")
+		matches := guess.Search(slices.Concat(topicPages(), guess.Pages(at.Root())), query)
+		if isZkCli := zkcompat.NativeWords(query)[0] != query; isZkCli || len(matches) == 0 {
+			return unknownCommand(at, word)
+		}
+		return showMatches(ctx, a, root, query, matches)
+	}
+	return showHelp(ctx, a, at)
+}
+
+// showMatches shows the only page that is about query, or else lists the best matches.
+func showMatches(ctx context.Context, a *cli.App, root *cobra.Command, query string, matches []guess.Match) error {
+	const maxMatches, column = 12, 22
+	if best := matches[0]; len(matches) == 1 || (best.IsSubject() && !matches[1].IsSubject()) {
+		a.Notice(fmt.Sprintf("showing 'zooctl help %s', the best match for %q", best.Name, query))
+		return showNamedHelp(ctx, a, root, strings.Fields(best.Name))
+	}
+	return showPage(ctx, a, func(p *helpPage) {
+		p.prose(fmt.Sprintf("The best matches for %q:", query))
+		for _, m := range matches[:min(len(matches), maxMatches)] {
+			p.item(m.Name, column, m.Title)
+		}
+		p.prose("\nTo read a page, run for example 'zooctl help " + matches[0].Name + "'.")
+	})
+}
+
+// unknownCommand is like [cli.UnknownCommand], but can also suggest a help topic.
+func unknownCommand(parent *cobra.Command, word string) error {
+	return guess.Command(parent, word, topicPages()...).UsageError(parent, fmt.Sprintf("unknown command %q", word))
+}
+
+// topicPages returns the help topics for searching.
+func topicPages() []guess.Page {
+	texts := Topics()
+	delete(texts, "commands") // it repeats the summary of every command
+	var pages []guess.Page
+	for _, t := range topics {
+		pages = append(pages, guess.Page{Name: t.name, Title: t.title, Keywords: strings.Fields(t.name + " " + t.keywords), Text: texts[t.name]})
+	}
+	return pages
+}

@@ -1,0 +1,174 @@
+package guess
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/zkcompat"
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/text/hints"
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+)
+
+const (
+	listCommands hints.Hint = "`zooctl help {group}` lists the commands"
+	readPage     hints.Hint = "see `zooctl help {page}`"
+	openShell    hints.Hint = "`zooctl --servers {servers} shell` opens a shell on these servers"
+)
+
+// OperatorsNeedSpaces is the hint for a word that contains a shell operator.
+const OperatorsNeedSpaces = "put spaces around |, && and ||, after ; and before >"
+
+// maxPages limits the number of help pages in a hint.
+const maxPages = 3
+
+// Suggestion is the advice that accompanies a usage error.
+type Suggestion struct {
+	Hint    string
+	Example string // a command line from the help, or ""
+}
+
+// UsageError returns a usage error of cmd that carries the suggestion.
+func (s Suggestion) UsageError(cmd *cobra.Command, reason string) error {
+	return &failure.Failure{Op: fullName(cmd), Err: &exampleError{&failure.UsageError{Reason: reason, Hint: s.Hint}, s.Example}}
+}
+
+var hostAndPort = lazyregexp.New(`^[\w.-]+:\d+[\w.,:/-]*$`)
+
+// Command returns advice for a word that is not a subcommand of parent. It searches topics along with the
+// commands' help pages.
+func Command(parent *cobra.Command, word string, topics ...Page) Suggestion {
+	if hint := zkcompat.Hint(strings.TrimSpace(fullName(parent)+" "+word), zkcompat.InShell(parent)); hint != "" {
+		return Suggestion{Hint: hint}
+	}
+	switch {
+	case strings.ContainsAny(word, "|>;&"):
+		return Suggestion{Hint: OperatorsNeedSpaces}
+	case parent.HasParent():
+		s := subcommand(parent, word)
+		list := listCommands.With(strings.Fields(fullName(parent))) + ": " + SubcommandNames(parent)
+		s.Hint = strings.TrimSpace(s.Hint + " " + list)
+		return s
+	case hostAndPort().MatchString(word):
+		return Suggestion{Hint: openShell.With(word)}
+	}
+	return topLevelCommand(parent, word, topics)
+}
+
+func subcommand(group *cobra.Command, word string) Suggestion {
+	if run := ImpliedRun(group); run != nil && strings.Contains(word, "/") {
+		return Suggestion{"to run a program, put -- between the path and the program;", Example(run, "")}
+	}
+	meant := knownAs(children(group), word)
+	if len(meant) == 0 {
+		meant = Misspelled(group, word)
+	}
+	if len(meant) == 0 {
+		return Suggestion{Example: Example(group, "")}
+	}
+	s := didYouMean(group, meant)
+	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil { // as in 'lock try'
+		s = Suggestion{"did you mean '" + meant[0].Name() + " " + flag + "'?", Example(meant[0], flag)}
+	}
+	return s
+}
+
+func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion {
+	for _, candidates := range [][]*cobra.Command{children(root), descendants(root)} {
+		if meant := knownAs(candidates, word); len(meant) > 0 {
+			return didYouMean(root, meant)
+		}
+	}
+	var matches []Match
+	if !strings.Contains(word, "/") {
+		matches = Search(slices.Concat(topics, Pages(root)), word)
+	}
+	var s Suggestion
+	if len(matches) == 0 || !matches[0].IsSubject() { // "tls" is not a misspelling of "ls"
+		s = didYouMean(root, Misspelled(root, word))
+	}
+	var pages []string
+	for _, m := range matches[:min(len(matches), maxPages)] {
+		if m.IsSubject() == matches[0].IsSubject() {
+			pages = append(pages, readPage.With(strings.Fields(m.Name))+" ("+m.Title+")")
+		}
+	}
+	if s.Hint = strings.TrimSpace(s.Hint + " " + strings.Join(pages, ", or ")); s.Hint == "" {
+		s.Hint = listCommands.With("commands")
+	}
+	return s
+}
+
+// SubcommandNames returns the names of group's subcommands, separated by commas.
+func SubcommandNames(group *cobra.Command) string {
+	var names []string
+	for _, c := range children(group) {
+		names = append(names, c.Name())
+	}
+	return strings.Join(names, ", ")
+}
+
+// Misspelled returns the subcommands of parent that word could be a misspelling or a prefix of.
+func Misspelled(parent *cobra.Command, word string) []*cobra.Command {
+	for _, c := range children(parent) {
+		for i, name := 1, c.Name(); i < len(name); i++ {
+			if word == name[:i-1]+name[i:i+1]+name[i-1:i]+name[i+1:] {
+				return []*cobra.Command{c}
+			}
+		}
+	}
+	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // all two-letter words are within edit distance 2
+	var near []*cobra.Command
+	for _, name := range slices.Compact(parent.SuggestionsFor(word)) {
+		c, _, _ := parent.Find([]string{name})
+		near = append(near, c)
+	}
+	return near
+}
+
+// Sibling suggests a command in the same group that users often mean when they type cmd without arguments,
+// such as 'cluster up' for 'cluster start'.
+func Sibling(cmd *cobra.Command) Suggestion {
+	if !cmd.HasParent() || !cmd.Parent().HasParent() {
+		return Suggestion{}
+	}
+	for _, c := range confusedWith(cmd) {
+		if least, _ := spec.Of(c).ArgRange(); least == 0 {
+			return Suggestion{"did you mean '" + fullName(c) + "' (" + c.Short + ")?", Example(cmd, "")}
+		}
+	}
+	return Suggestion{}
+}
+
+// confusedWith returns the siblings that list cmd in their SuggestFor.
+func confusedWith(cmd *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(knownAs(children(cmd.Parent()), cmd.Name()), func(c *cobra.Command) bool { return c == cmd })
+}
+
+// knownAs filters commands in place, keeping those that declare word as a name, an alias or in SuggestFor.
+func knownAs(commands []*cobra.Command, word string) []*cobra.Command {
+	return slices.DeleteFunc(commands, func(c *cobra.Command) bool { return !slices.Contains(keywords(c), strings.ToLower(word)) })
+}
+
+func keywords(c *cobra.Command) []string {
+	return slices.Concat([]string{c.Name()}, c.Aliases, c.SuggestFor)
+}
+
+func didYouMean(parent *cobra.Command, meant []*cobra.Command) Suggestion {
+	if len(meant) == 0 {
+		return Suggestion{}
+	}
+	return Suggestion{"did you mean " + quoteNames(parent, meant, " or ") + "?", Example(meant[0], "")}
+}
+
+// quoteNames lists commands as they are typed after parent.
+func quoteNames(parent *cobra.Command, commands []*cobra.Command, separator string) string {
+	var names []string
+	for _, c := range commands {
+		names = append(names, "'"+strings.TrimPrefix(c.CommandPath(), parent.CommandPath()+" ")+"'")
+	}
+	return strings.Join(names, separator)
+}

@@ -1,0 +1,119 @@
+package guess
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+)
+
+// flagSynonyms lists other tools' names for zooctl's flags. A row applies to each command that has the flag
+// and lacks the synonym. The first such row wins.
+var flagSynonyms = []struct{ flag, accepted, suggested string }{
+	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j"},
+	{"--members", "--count --size --parties --participants", "--min --nodes"},
+	{"--jobs", "--concurrency --parallel --workers", "--threads"},
+	{"--connections", "--clients", "--concurrency --threads -c"},
+	{"--znodes", "", "--count --nodes --children --max-nodes --max-children --limit"},
+	{"--children", "", "--nodes --count --members --replicas"},
+	{"--size", "--nodes --members --replicas", "--count"},
+	{"--try", "--no-wait --nowait --non-blocking --nonblocking", "--skip --fail-fast"},
+	{"--shared", "--read", ""},
+	{"--id", "--name --identity", "--value --data --proposal"},
+	{"--data", "--value --payload", "--address --addr --meta"},
+	{"--recursive", "--recurse", "--prefix --children --all"},
+	{"--parents", "--recursive --makepath", "-r"},
+	{"--create", "", "--parents --force --upsert"},
+	{"--sequential", "--sequence", ""},
+	{"--depth", "--max-depth --maxdepth --level", ""},
+	{"--values", "--data", ""},
+	{"--follow", "--watch", "--tail -w"},
+	{"--older", "--older-than", ""},
+	{"--newer", "--newer-than", "--since"},
+	{"--gone", "--deleted --absent", "--delete --for"},
+	{"--value", "--equals", "--data"},
+	{"--file", "--from-file", "--input -f"},
+	{"--field", "", "--jq --jsonpath --query"},
+	{"--version", "", "--cas --if-version --expected-version"},
+	{"--overwrite", "", "--force --replace"},
+	{"--prune", "", "--delete"},
+	{"--tries", "", "--retries --retry --attempts --max-retries"},
+	{"--limit", "", "--top --head --max --count"},
+	{"--count", "", "--once --limit --max"},
+	{"--wait", "", "--wait-timeout --block --deadline"},
+	{"--max-hold", "", "--ttl --lease"},
+	{"--servers", "--server --endpoints --endpoint --zookeeper", "--host --hosts --zk --connect --addr --address --http-addr --url"},
+	{"--auth", "", "--user --username --password --pass --digest --token --keytab"},
+	{"--tls", "", "--ssl --secure"},
+	{"--tls-ca", "", "--cacert --ca --ca-file --truststore"},
+	{"--tls-cert", "", "--cert --client-cert --keystore"},
+	{"--tls-key", "", "--key --client-key"},
+	{"--output", "", "--format --write-out --yaml"},
+	{"--trace", "", "--debug"},
+}
+
+// FlagSynonym returns the flag of cmd that typed is another name for, or "". Both names include their dashes.
+// accepted reports whether typed may be used in place of the flag.
+func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) {
+	for _, row := range flagSynonyms {
+		if token.FlagsOf(cmd)(row.flag) == nil {
+			continue
+		}
+		if slices.Contains(strings.Fields(row.accepted), typed) {
+			// A guess must not widen a change, as --recurse would for rm.
+			global := token.FlagsOf(cmd.Root())(row.flag) != nil
+			return row.flag, global || !spec.Has(cmd, spec.Gated|spec.ChangesFiles)
+		}
+		if slices.Contains(strings.Fields(row.suggested), typed) {
+			return row.flag, false
+		}
+	}
+	return "", false
+}
+
+// replaceSynonyms returns a copy of words in which the accepted synonyms of cmd's flags are replaced.
+func replaceSynonyms(cmd *cobra.Command, words []string) []string {
+	words = slices.Clone(words)
+	for rest := words; len(rest) > 0; {
+		tokens, next := token.Next(token.FlagsOf(cmd), rest)
+		if t := tokens[0]; t.Kind == token.Unknown {
+			if flag, accepted := FlagSynonym(cmd, t.Name); accepted {
+				rest[0] = flag + strings.TrimPrefix(t.Word, t.Name)
+				continue // read it again, since it may take the next word as its value
+			}
+		}
+		rest = next
+	}
+	return words
+}
+
+// FlagOwner looks for a flag that cmd lacks among its subcommands and siblings.
+func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
+	if !cmd.HasParent() {
+		return Suggestion{}
+	}
+	candidates := [][]*cobra.Command{children(cmd), confusedWith(cmd)}
+	if run := ImpliedRun(cmd); run != nil {
+		candidates = slices.Insert(candidates, 0, []*cobra.Command{run})
+	}
+	if cmd.Parent().HasParent() {
+		candidates = append(candidates, children(cmd.Parent()))
+	} else if strings.HasPrefix(typed, "--") { // top-level commands use the same letters for unrelated things
+		candidates = append(candidates, slices.DeleteFunc(children(cmd.Parent()), func(c *cobra.Command) bool {
+			return c.GroupID != cmd.GroupID || spec.Of(c).Access > max(spec.Of(cmd).Access, spec.AccessMayWrite)
+		}))
+	}
+	for _, owners := range candidates {
+		owners = slices.DeleteFunc(owners, func(c *cobra.Command) bool {
+			_, accepted := FlagSynonym(c, typed)
+			return !accepted && token.In(c.Flags())(typed) == nil
+		})
+		if len(owners) > 0 {
+			return Suggestion{"flag " + typed + " belongs to " + quoteNames(cmd.Root(), owners, " and "), Example(owners[0], typed)}
+		}
+	}
+	return Suggestion{}
+}

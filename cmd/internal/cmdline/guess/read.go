@@ -1,0 +1,84 @@
+// Package guess handles command lines that users type without reading the help. It accepts the unambiguous
+// ones, and derives suggestions for the others from the command declarations.
+//
+// A command declares harmless synonyms as cobra Aliases. A word that is ambiguous, or that could make the user
+// delete or overwrite data by accident, belongs in SuggestFor.
+package guess
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+)
+
+// Read is like [token.Read], but it also accepts flag synonyms, and inserts "run" for a [spec.ImpliesRun]
+// group. It changes only lines that would otherwise be usage errors.
+func Read(root *cobra.Command, words []string) token.Line {
+	line := token.Read(root, words)
+	cmd := line.Command
+	if run, at := ImpliedRun(cmd), token.CommandWord(root, words); run != nil && at >= 0 {
+		explicit := slices.Insert(slices.Clone(words), at+1, run.Name())
+		if implied := token.Read(root, replaceSynonyms(run, explicit)); runsOnPaths(implied) {
+			return implied
+		}
+	}
+	passesFlagsOn := cmd.DisableFlagParsing || spec.Has(cmd, spec.ShellOnly) // as in 'time ls -l'
+	if passesFlagsOn || line.UnknownWord() == "" {
+		return line
+	}
+	return token.Read(root, replaceSynonyms(cmd, words))
+}
+
+// ImpliedRun returns the subcommand that "GROUP /PATH -- CMD" is short for, or nil.
+func ImpliedRun(group *cobra.Command) *cobra.Command {
+	if !spec.Has(group, spec.ImpliesRun) {
+		return nil
+	}
+	run, _, _ := group.Find([]string{"run"})
+	return run
+}
+
+// runsOnPaths reports whether line has a program to run, and only absolute paths before it. Any other word is
+// probably a wrong subcommand: 'lock try /l -- CMD' must not wait for the locks /try and /l.
+func runsOnPaths(line token.Line) bool {
+	hasPath, hasShellLine := false, false
+	for i, t := range line.Tokens {
+		switch {
+		case t.Kind == token.Dash:
+			return hasPath
+		case t.Is("command"): // -c, as in flock(1)
+			hasShellLine = true
+		case t.Kind != token.Argument:
+		case strings.HasPrefix(t.Value, "/"):
+			hasPath = true
+		case i > 0 && line.Tokens[i-1].Kind == token.Unknown: // run will report the unknown flag
+		default:
+			return false
+		}
+	}
+	return hasPath && hasShellLine
+}
+
+// fullName returns the name of cmd as it is typed after zooctl.
+func fullName(cmd *cobra.Command) string {
+	_, name, _ := strings.Cut(cmd.CommandPath(), " ")
+	return name
+}
+
+// children returns the subcommands that help lists for parent.
+func children(parent *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(slices.Clone(parent.Commands()), func(c *cobra.Command) bool { return c.Hidden })
+}
+
+// descendants returns all listed commands below parent, level by level.
+func descendants(parent *cobra.Command) []*cobra.Command {
+	all := children(parent)
+	for i := 0; i < len(all); i++ {
+		all = append(all, children(all[i])...)
+	}
+	return all
+}
