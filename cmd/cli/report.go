@@ -13,7 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/argument"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/data/mutation"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/internal/report/failure"
 	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
@@ -45,7 +47,8 @@ type Problem struct {
 
 	Log []string `json:"log,omitempty"` // the log tail of a server that failed to start
 
-	notNow bool // busy or timed out; --quiet hides it
+	example string // a valid command line, shown after a usage error
+	notNow  bool   // busy or timed out; --quiet hides it
 }
 
 // Report shows err, if any, to the user and returns the exit status.
@@ -117,6 +120,9 @@ func (a *App) Explain(err error) Problem {
 		p.Path = cmp.Or(bad.Path, p.Path)
 		p.Reason = bad.Err.Error()
 	}
+	if p.Path == "" && (errors.Is(err, mutation.ErrReadOnly) || errors.Is(err, mutation.ErrProtected)) {
+		p.Path = a.firstZnode()
+	}
 	p.notNow = errors.Is(err, recipes.ErrBusy) || (errors.Is(err, recipes.ErrWaitTimeout) && !errors.Is(err, recipes.ErrHeldLong))
 	if bad, ok := errors.AsType[*localcluster.StartError](err); ok {
 		p.Reason, p.Log = bad.Summary(), bad.Log
@@ -138,7 +144,7 @@ func (a *App) Explain(err error) Problem {
 		p.Hint = cmp.Or(p.Hint, argument.DiskHint(p.Path))
 	}
 	if errors.Is(err, ops.ErrNoNode) && a.Shell.InShell && strings.ContainsAny(p.Path, "|>") {
-		p.Hint = cmp.Or(p.Hint, operatorsNeedSpaces)
+		p.Hint = cmp.Or(p.Hint, guess.OperatorsNeedSpaces)
 	}
 	if a.Line.nearest != "" && p.Path == a.Line.missing {
 		p.Hint = strings.TrimSpace("did you mean '" + a.Line.nearest + "'? " + p.Hint)
@@ -147,11 +153,37 @@ func (a *App) Explain(err error) Problem {
 		p.Reason = "internal error: " + p.Reason
 		p.Hint = "this is a bug in zooctl: --trace prints the stack for a report"
 	}
+	if p.Code == exit.Usage {
+		p.example = a.asTyped(a.exampleFor(err, p))
+	}
 	p.Hint = a.asTyped(a.Addressed(p.Hint))
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands
 		p.Reason = a.asTyped(a.Addressed(p.Reason))
 	}
 	return p
+}
+
+// exampleFor returns the example to show for a usage error, or "" if its hint is more specific. An example has
+// made-up paths, so unlike a hint it does not get the flags that select the user's ensemble.
+func (a *App) exampleFor(err error, p Problem) string {
+	cmd := a.Line.cmd
+	if example := guess.ExampleOf(err); example != "" || cmd == nil || !cmd.HasParent() {
+		return example
+	}
+	// In a shell, an error without a hint may be a syntax error, which is not about cmd.
+	if p.Hint == failure.HelpHint(CommandName(cmd)) || (p.Hint == "" && !a.Shell.InShell) {
+		return guess.Example(cmd, p.Reason)
+	}
+	return ""
+}
+
+// firstZnode returns the running command's first argument if that is a znode, and "" otherwise.
+func (a *App) firstZnode() string {
+	cmd := a.Line.cmd
+	if cmd == nil || len(ownArguments(cmd)) == 0 || !spec.Of(cmd).KindAt(0).IsZnode() {
+		return ""
+	}
+	return a.Path(cmd.Flags().Arg(0))
 }
 
 // displayOp returns the operation name for an error message: the command that the user typed rather than the
@@ -184,6 +216,9 @@ func (a *App) ShowProblem(p Problem) {
 	if p.Hint != "" {
 		fmt.Fprintln(a.Err, a.paintMessage(palette.Hint, "hint:"), render.Escape(p.Hint))
 	}
+	if p.example != "" {
+		fmt.Fprintln(a.Err, a.paintMessage(palette.Hint, "hint:"), "example:", p.example)
+	}
 }
 
 // showEach prints problems, omitting repeated hints.
@@ -191,7 +226,7 @@ func (a *App) showEach(problems []Problem) {
 	shown := make(map[string]bool)
 	for _, p := range problems {
 		if shown[p.Hint] {
-			p.Hint = ""
+			p.Hint, p.example = "", ""
 		}
 		shown[p.Hint] = true
 		a.ShowProblem(p)

@@ -109,5 +109,3 @@ func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	use(name)
 	return nil
 }
-
-const operatorsNeedSpaces = guess.OperatorsNeedSpaces

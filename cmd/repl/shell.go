@@ -15,6 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/target"
 	"github.com/zooctl/zooctl/cmd/internal/ensemble/watches"
+	"github.com/zooctl/zooctl/internal/sys/input"
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 	"github.com/zooctl/zooctl/ops/plaintext"
 	"github.com/zooctl/zooctl/recipes/runner"
@@ -24,9 +25,13 @@ import (
 func newShell(a *cli.App) *cobra.Command {
 	var text string
 	cmd := &cobra.Command{
-		Use:   "shell",
-		Short: "Open a shell in which znodes complete as you type",
+		Use:        "shell",
+		Aliases:    []string{"repl", "cli"},
+		SuggestFor: []string{"console", "interactive"},
+		Short:      "Open a shell in which znodes complete as you type",
 		Long: `Work with an ensemble interactively, with completion of commands and znodes.
+
+On a terminal, --servers, --context or --cluster without a command also opens the shell.
 
 Type commands without the word zooctl. All lines share one session, so ephemeral znodes live until
 the shell ends. A relative name is always a znode; write a local file as @FILE.
@@ -122,6 +127,7 @@ func lineShell(a *cli.App) *shell.Shell {
 	}
 	redirect := func(ctx context.Context, words []string, in io.Reader, out io.Writer) int {
 		nextCommand()
+		ctx = input.WithRedirected(ctx, in != nil)
 		this := line.Streams()
 		switch {
 		case in != nil:

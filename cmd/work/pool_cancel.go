@@ -16,8 +16,9 @@ import (
 func newPoolCancel(a *cli.App) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
-		Use:   "cancel PATH {TASK…|--all}",
-		Short: "End tasks that wait or run",
+		Use:        "cancel PATH {TASK…|--all}",
+		SuggestFor: []string{"rm", "delete", "kill"},
+		Short:      "End tasks that wait or run",
 		Long: `Cancel tasks that wait or run.
 
 They become dead, and so do the tasks that need them. A running command is ended, with SIGTERM

@@ -38,13 +38,15 @@ type submission struct {
 	json      bool
 	revive    bool
 	ifMissing bool
+
+	withoutPayload int // number of JSON tasks with a missing or null payload
 }
 
 func newPoolSubmit(a *cli.App) *cobra.Command {
 	var s submission
 	cmd := &cobra.Command{
 		Use:     "submit PATH [VALUE|-] [--lines|-0|--json]",
-		Aliases: []string{"push"},
+		Aliases: []string{"push", "add", "put", "enqueue"},
 		Short:   "Add tasks to a pool",
 		Long: `Add tasks to a pool, and print their names.
 
@@ -134,6 +136,9 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 		list, err := s.fromJSON(a.Input())
 		if err != nil {
 			return nil, err
+		}
+		if s.withoutPayload > 0 {
+			a.Notice(fmt.Sprintf(`tasks with a missing or null "payload": %d; they get empty input, so write "payload":"" if that is intended`, s.withoutPayload))
 		}
 		return yieldNames(add(list)), nil
 	case s.many.enabled() && s.ID != "":
@@ -229,7 +234,7 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 	for n := 1; ; n++ {
 		t := struct {
 			ID       string   `json:"id"`
-			Payload  string   `json:"payload"`
+			Payload  *string  `json:"payload"`
 			Bytes    []byte   `json:"payload_b64"`
 			Priority int      `json:"priority"`
 			Tags     []string `json:"tags"`
@@ -245,8 +250,14 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 		case err != nil:
 			return nil, errtext.New(cli.ErrInput, "task %d on stdin: %s", n, jsonProblem(err))
 		}
+		payload := ""
+		if t.Payload != nil {
+			payload = *t.Payload
+		} else if t.Bytes == nil {
+			s.withoutPayload++
+		}
 		list = append(list, pool.Task{
-			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(t.Payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,
+			ID: t.ID, Payload: bytes.Join([][]byte{[]byte(payload), t.Bytes}, nil), Priority: t.Priority, Tags: t.Tags, After: t.After, Tries: t.Tries,
 		})
 	}
 }

@@ -23,9 +23,10 @@ func newPoolWorker(a *cli.App) *cobra.Command {
 		mayLead bool
 	)
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:     "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
-		Aliases: []string{"work"},
-		Short:   "Do tasks of a pool by running a command",
+		Use:        "worker PATH [-j N] [--tags TAG,…] [--until-empty] -- CMD [ARG…]",
+		Aliases:    []string{"work"},
+		SuggestFor: []string{"run", "join"},
+		Short:      "Do tasks of a pool by running a command",
 		Long: `Join a pool, and run a command for each task that this machine gets.
 
 CMD reads the task on stdin, and the end of its output is the result. A failed task is tried again

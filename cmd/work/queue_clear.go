@@ -24,8 +24,9 @@ func newQueueClear(a *cli.App) *cobra.Command {
 	var flags queueFlags
 	var dryRun bool
 	cmd := &cobra.Command{
-		Use:   "clear PATH",
-		Short: "Delete the waiting items of a queue",
+		Use:        "clear PATH",
+		SuggestFor: []string{"purge", "flush", "delete", "rm"},
+		Short:      "Delete the waiting items of a queue",
 		Long: `Delete the waiting and delayed items of a queue.
 
 This is safe while workers run: taken items stay, and the numbering continues. Dead letters stay

@@ -26,8 +26,10 @@ func newQueueDead(a *cli.App) *cobra.Command {
 		retry, drop, dryRun bool
 	)
 	cmd := &cobra.Command{
-		Use:   "dead PATH [LETTER…] [--retry|--remove]",
-		Short: "List dead letters, and try them again",
+		Use:        "dead PATH [LETTER…] [--retry|--remove]",
+		Aliases:    []string{"failed", "dlq"},
+		SuggestFor: []string{"retry", "requeue"},
+		Short:      "List dead letters, and try them again",
 		Long: `List the items that workers gave up on, then retry or delete them.
 
 Each dead letter has its number of tries and the reason; JSON adds the item. Without a LETTER,

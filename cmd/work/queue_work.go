@@ -20,9 +20,10 @@ func newQueueWork(a *cli.App) *cobra.Command {
 		opts  queue.WorkOptions
 	)
 	cmd := a.RunsCommand(&cobra.Command{
-		Use:     "work PATH [-j N] [--until-empty] [--halt] -- CMD [ARG…]",
-		Aliases: []string{"worker"},
-		Short:   "Run a command for each item of a queue",
+		Use:        "work PATH [-j N] [--until-empty] [--halt] -- CMD [ARG…]",
+		Aliases:    []string{"worker"},
+		SuggestFor: []string{"run", "exec", "consume", "process"},
+		Short:      "Run a command for each item of a queue",
 		Long: `Run a command for each item of a queue, on as many machines as you like.
 
 CMD reads the item on stdin. A failed item is tried again after a pause, and after --tries failures

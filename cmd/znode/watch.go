@@ -38,9 +38,10 @@ type watchFlags struct {
 func newWatch(a *cli.App) *cobra.Command {
 	var w watchFlags
 	cmd := &cobra.Command{
-		Use:     "watch PATH… [-r] [-- CMD [ARG…]]",
-		Aliases: []string{"tail"},
-		Short:   "Report changes of znodes, or run a command for them",
+		Use:        "watch PATH… [-r] [-- CMD [ARG…]]",
+		Aliases:    []string{"tail", "subscribe"},
+		SuggestFor: []string{"monitor", "follow", "events"},
+		Short:      "Report changes of znodes, or run a command for them",
 		Long: `Print each change of znodes, or run a command when they change.
 
 PATH need not exist, and a pattern also matches later znodes. After an outage, the watch prints
