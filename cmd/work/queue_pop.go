@@ -3,6 +3,7 @@ package work
 import (
 	"context"
 	"errors"
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,7 +67,7 @@ Exit codes:
 			}
 			path := a.Path(args[0])
 			return queueFailure(cmd, path, a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				return pop(ctx, a, conn, flags.at(path), opts)
+				return pop(ctx, a, cmd, conn, flags.at(path), opts)
 			}))
 		},
 	}
@@ -79,7 +80,7 @@ Exit codes:
 }
 
 // pop prints items, and deletes them after their bytes have been read.
-func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts popOptions) (err error) {
+func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at queue.Place, opts popOptions) (err error) {
 	var k *queue.Consumer
 	var first *queue.Item
 	claim := func(conn *ops.Conn) error {
@@ -115,7 +116,17 @@ func pop(ctx context.Context, a *cli.App, conn *ops.Conn, at queue.Place, opts p
 	if opts.all {
 		most = 0
 	}
-	err = k.Deliver(ctx, first, most, func(item *queue.Item) error { return deliver(ctx, a, item, end) })
+	delivered := 0
+	err = k.Deliver(ctx, first, most, func(item *queue.Item) error {
+		err := deliver(ctx, a, item, end)
+		if err == nil {
+			delivered++
+		}
+		return err
+	})
+	if most != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a reader such as head stops on purpose
+		reportStop(ctx, a, cmd, err, delivered, "item", "delivered")
+	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
 	}
@@ -138,6 +149,9 @@ func firstWithin(ctx context.Context, k *queue.Consumer, wait time.Duration) (*q
 
 // deliver prints an item and returns when the reader of stdout has read it.
 func deliver(ctx context.Context, a *cli.App, item *queue.Item, end string) error {
+	if ctx.Err() != nil { // the item would be printed, and then put back
+		return context.Cause(ctx)
+	}
 	view := render.Data{Items: []render.Datum{{
 		Bytes: append(item.Data[:len(item.Data):len(item.Data)], end...),
 		Value: popped{item.Path(), item.Try, render.Bytes(item.Data)},
