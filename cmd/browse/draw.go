@@ -10,6 +10,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/cmd/screen"
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/palette"
 	"github.com/zooctl/zooctl/ops"
 )
@@ -19,6 +20,8 @@ const (
 	minTwoPaneWidth = 70
 	// minHeadingHeight is the minimum height for showing more than the tree.
 	minHeadingHeight = 4
+	// minNameWidth is the narrowest width to which a name is shortened.
+	minNameWidth = 8
 	// slowReplyDelay is the delay after which the page shows that it waits for a server.
 	slowReplyDelay = 2 * time.Second
 )
@@ -100,9 +103,14 @@ func (p *page) panes(width int) []screen.Row {
 
 // rowsOf draws rows of the tree.
 func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
+	siblings := make(map[string][]string)
+	for _, l := range lines {
+		parent := ops.Parent(l.path)
+		siblings[parent] = append(siblings[parent], displayName(l.path))
+	}
 	var rows []screen.Row
 	for _, l := range lines {
-		row := p.rowOf(l, width)
+		row := p.rowOf(l, siblings[ops.Parent(l.path)], width)
 		if l.path == p.selected {
 			row = row.In(screen.Selected)
 		}
@@ -111,7 +119,10 @@ func (p *page) rowsOf(lines []treeRow, width int) []screen.Row {
 	return rows
 }
 
-func (p *page) rowOf(l treeRow, width int) screen.Row {
+func displayName(path string) string { return render.Escape(render.ReadableName(ops.Base(path))) }
+
+// rowOf draws one znode. A long name is shortened so that it still differs from its visible siblings.
+func (p *page) rowOf(l treeRow, siblings []string, width int) screen.Row {
 	found, known := p.reader.stats[l.path]
 	mark, style := "  ", palette.Plain
 	switch {
@@ -123,13 +134,9 @@ func (p *page) rowOf(l treeRow, width int) screen.Row {
 		style = palette.Ephemeral
 	}
 	row := screen.Row{{Text: strings.Repeat("  ", l.depth) + mark, Style: screen.Faint}}
-	name := palette.Text{Plain: render.Escape(render.ReadableName(ops.Base(l.path)))}
-	name.Spans = matchesIn(name.Plain, p.highlightFor(l.path))
-	for part := range name.Parts(0, len(name.Plain)) {
-		row = append(row, span(name.Plain[part.From:part.To], cmp.Or(part.Style, style)))
-	}
+	problem := screen.Span{}
 	if l.open != nil && l.open.err != nil {
-		row = append(row, screen.Span{Text: " " + shortError(l.open.err), Style: screen.Red})
+		problem = screen.Span{Text: " " + shortError(l.open.err), Style: screen.Red}
 	}
 	right := screen.Span{Style: screen.Faint}
 	switch {
@@ -138,7 +145,14 @@ func (p *page) rowOf(l treeRow, width int) screen.Row {
 	case known && found.Err == nil && width >= 30:
 		right.Text = " " + summary(found.Stat.NumChildren, found.Stat.DataLength)
 	}
-	return append(row, screen.Span{}).Beside(width-render.Width(right.Text), screen.Row{right})
+	name := palette.Text{Plain: displayName(l.path)}
+	name.Spans = matchesIn(name.Plain, p.highlightFor(l.path))
+	room := width - row.Width() - render.Width(problem.Text+right.Text)
+	name = elide.Name(name, siblings, max(room, minNameWidth), render.Width)
+	for part := range name.Parts(0, len(name.Plain)) {
+		row = append(row, span(name.Plain[part.From:part.To], cmp.Or(part.Style, style)))
+	}
+	return append(row, problem, screen.Span{}).Beside(width-render.Width(right.Text), screen.Row{right})
 }
 
 // highlightFor returns the text to highlight in a znode's name: its parent's filter, or else the search text.
