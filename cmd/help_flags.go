@@ -1,20 +1,19 @@
 package cmd
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 )
 
 // commandFlags adds the flags of cmd. Flags that appear in its usage line or examples are listed first.
 func (p *helpPage) commandFlags(cmd *cobra.Command) {
 	const shortList = 6 // up to this many flags share one heading
-	all, common := cmd.LocalFlags(), shownFlags(cmd)
+	all, common := cmd.LocalFlags(), spec.CommonFlags(cmd)
 	var elsewhere []string
 	for _, t := range topicsOf(cmd) {
 		elsewhere = append(elsewhere, t.flags...)
@@ -42,28 +41,6 @@ func (p *helpPage) commandFlags(cmd *cobra.Command) {
 			p.hanging("      ", "--"+strings.Join(t.flags, ", --")+": see 'zooctl help "+t.name+"'")
 		}
 	}
-}
-
-// shownFlags returns the local flags that appear in cmd's usage line and examples, in order of appearance.
-func shownFlags(cmd *cobra.Command) (shown []*pflag.Flag) {
-	endOfCall := regexp.MustCompile(` (--|\||&&|\|\|) |; `)
-	calls := []string{cmd.Use}
-	for line := range strings.Lines(cmd.Example) {
-		if _, rest, ok := strings.Cut(line, " "+cli.CommandName(cmd)+" "); ok {
-			calls = append(calls, endOfCall.Split(rest, 2)[0])
-		}
-	}
-	flags := cmd.LocalFlags()
-	for _, m := range regexp.MustCompile(`(?:^|[ \[|])(--?)(\w[\w-]*)`).FindAllStringSubmatch(strings.Join(calls, " "), -1) {
-		f := flags.Lookup(m[2])
-		if m[1] == "-" {
-			f = flags.ShorthandLookup(m[2][:1])
-		}
-		if f != nil && !f.Hidden && !slices.Contains(shown, f) {
-			shown = append(shown, f)
-		}
-	}
-	return shown
 }
 
 // globalFlags adds the global authentication and TLS flags if auth is set, and the remaining global flags

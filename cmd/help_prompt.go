@@ -7,7 +7,7 @@ import (
 )
 
 var promptKeys = [][2]string{
-	{"Tab, Down", "complete a command, flag or znode; choose in the menu"},
+	{"Tab, Down", "complete a word; choose in the menu, where PgDn turns pages"},
 	{"Up", "earlier lines that begin with what you typed"},
 	{"Right", "accept the grey text; Alt-F accepts a word of it"},
 	{"Ctrl-R", "search the history; Ctrl-G cancels"},

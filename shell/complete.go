@@ -43,11 +43,11 @@ type completer struct {
 	outdated    bool              // the shown suggestions must be computed again
 	hidden      bool              // show nothing until the next key
 
-	// The suggestions on the screen. The editor keeps the index of the selected one, so the list must not
-	// change while one is selected.
+	// The suggestions on the screen.
 	shownFor          string
 	shown             []prompt.Suggest
 	sourceSuggestions []Suggestion // the suggestions from which shown was made
+	requested         bool         // Tab was pressed on shownFor, so even an empty line has suggestions
 }
 
 // completionResult contains the suggestions for a line.
@@ -64,7 +64,7 @@ func newCompleter(ctx context.Context, ask func(context.Context, []string) []Sug
 // them.
 func (c *completer) reset() {
 	c.cancelPending()
-	c.shownFor, c.shown, c.sourceSuggestions = "", nil, nil
+	c.shownFor, c.shown, c.sourceSuggestions, c.requested = "", nil, nil, false
 }
 
 // invalidate triggers a recomputation of the suggestions. The old ones stay visible until it finishes.
@@ -116,7 +116,7 @@ func isSelectionKey(key prompt.Key) bool {
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := doc.TextBeforeCursor()
 	if line != c.shownFor {
-		c.shownFor, c.shown, c.sourceSuggestions = line, nil, nil
+		c.shownFor, c.shown, c.sourceSuggestions, c.requested = line, nil, nil, false
 	} else if c.shown != nil && (isSelectionKey(doc.LastKeyStroke()) || !c.isOutdated()) {
 		return c.shown
 	}
@@ -124,8 +124,9 @@ func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 		c.shown, c.sourceSuggestions = nil, nil
 		return nil
 	}
+	c.requested = c.requested || doc.LastKeyStroke() == prompt.Tab
 	words, raw := splitPartial(line)
-	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && doc.LastKeyStroke() != prompt.Tab) {
+	if c.ask == nil || words == nil || (strings.TrimSpace(line) == "" && !c.requested) {
 		c.cancelPending()
 		return nil
 	}
@@ -250,7 +251,7 @@ func (c *completer) storeResult(ctx context.Context, q *completionRequest, line 
 }
 
 // toMenu converts suggestions for the word typed as raw into menu entries, and returns the source of each
-// entry. An entry contains only the text after raw's last space, because go-prompt replaces from there, even
+// entry. An entry contains only the text after raw's last space, because the menu replaces from there, even
 // inside quotes.
 //
 // Suggestions with control characters are dropped: they cannot be typed and must not reach the terminal.

@@ -22,11 +22,14 @@ type editing struct {
 	seen        string // the line at the last key
 	draft       string // the line at the last key that was not Up or Down
 	recalled    bool   // the line is from the history
-	menuOpen    bool   // there are suggestions on the screen
 	wantsEditor bool   // the user has asked for $EDITOR
 	edited      string // the line as $EDITOR has saved it
 	hint        hint
 	changes     undoStack
+
+	menu         *menu  // nil if there are no suggestions
+	justSelected bool   // the current key selected a menu entry
+	expandedFor  string // the line whose menu may fill the window
 }
 
 // editingKeys returns the bindings for the synthetic editing keys in keys.go.
@@ -115,7 +118,7 @@ func (e *editor) moveDown(b *prompt.Buffer) {
 	switch {
 	case e.search != nil:
 		e.editMatch(b)
-	case e.menuOpen && !e.recalled:
+	case e.menu != nil && !e.recalled:
 		e.term.inject("\t")
 	default:
 		e.term.inject(keyDown)
@@ -193,7 +196,7 @@ func (e *editor) offerHistory(begin string) {
 
 // closeMenu hides the suggestions until the line changes or Tab asks for them.
 func (e *editor) closeMenu(b *prompt.Buffer) {
-	e.seen, e.menuClosed = b.Text(), true
+	e.seen, e.menuClosed, e.menu = b.Text(), true, nil
 }
 
 // restOfName returns the part of the current word or path component after the cursor. Completing there would

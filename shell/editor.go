@@ -6,8 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -19,8 +17,8 @@ import (
 // minRows is the minimum window height for the editor. In a smaller window, go-prompt shows only an error.
 const minRows = 6
 
-// maxSuggestions is the number of visible suggestions.
-const maxSuggestions = 8
+// minMenuRows is the height to which a menu may grow before Tab is pressed, even in a small window.
+const minMenuRows = 8
 
 // editor holds the state of one call to Interactive. It calls go-prompt's Input once per line, because
 // go-prompt's own loop exits the process on a signal. It reuses a single Prompt, because each Prompt leaks an
@@ -47,8 +45,7 @@ type editor struct {
 	tabbed       string // the line when Tab was pressed, if its suggestions were still pending
 	recalledLine string // the expansion of !! or !N, which prefills the next line
 	size         prompt.WinSize
-	search       *search                  // the active Ctrl-R search, or nil
-	menuStyles   map[string]palette.Style // suggestion styles, by menu text
+	search       *search // the active Ctrl-R search, or nil
 	editing
 
 	foreground foreground
@@ -64,6 +61,8 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 		prompt.OptionLivePrefix(func() (string, bool) { return e.prefix, true }),
 		prompt.OptionPrefixTextColor(promptMarker),
 		prompt.OptionInputTextColor(lineMarker),
+		prompt.OptionMaxSuggestion(0), // reserve no rows for go-prompt's menu
+		prompt.OptionBreakLineCallback(func(doc *prompt.Document) { e.writer.endLine(doc.LastKeyStroke() == prompt.ControlC) }),
 		prompt.OptionAddKeyBind(
 			prompt.KeyBind{Key: prompt.ControlM, Fn: func(*prompt.Buffer) { e.entered = true }},
 			prompt.KeyBind{Key: prompt.F23, Fn: e.leaveLine},
@@ -81,6 +80,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			prompt.KeyBind{Key: prompt.Escape, Fn: e.closeMenu},
 		),
 		prompt.OptionAddASCIICodeBind(e.editingKeys()...),
+		prompt.OptionAddASCIICodeBind(e.menuKeys()...),
 		prompt.OptionAddKeyBind(e.hintKeys()...),
 		prompt.OptionAddKeyBind(e.searchKeys()...),
 		prompt.OptionSetExitCheckerOnInput(func(text string, _ bool) bool {
@@ -88,8 +88,7 @@ func newEditor(ctx context.Context, s *Shell, term *terminal) *editor {
 			return e.leaving
 		}),
 	}
-	options = append(options, menuStyle()...)
-	e.prompt = prompt.New(func(string) {}, e.suggest, options...)
+	e.prompt = prompt.New(func(string) {}, e.beforeDraw, options...)
 	return e
 }
 
@@ -111,8 +110,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 		e.entered, e.leaving = false, false
 		e.updatePrompt()
 		e.size = *e.term.GetWinSize()
-		e.fitMenu(e.text)
-		e.writer.hint, e.writer.columns, e.writer.atEnd = "", int(e.size.Col), false
+		e.writer.hint, e.writer.columns, e.writer.menu = "", int(e.size.Col), nil
 		line := e.prompt.Input()
 		e.writer.resume()
 		switch {
@@ -150,7 +148,7 @@ func (e *editor) updatePrompt() {
 	e.dangerous = e.Warn != nil && e.Warn()
 }
 
-// styled returns the prompt, the typed line or a suggestion with its colours.
+// styled returns the prompt or the typed line with its colours.
 func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	switch {
 	case !palette.Enabled(os.Getenv):
@@ -159,8 +157,6 @@ func (e *editor) styled(marker prompt.Color, text string) palette.Text {
 	case e.FindCommand == nil || e.search != nil || e.continuation:
 	case marker == promptMarker:
 		return highlightPrompt(text)
-	case marker == suggestionMarker:
-		return e.menuStyles[strings.Trim(text, " ")].Text(text)
 	default:
 		return e.highlight(fromEditor(text)).Map(toEditor)
 	}
@@ -177,81 +173,70 @@ func (e *editor) leaveLine(b *prompt.Buffer) {
 	e.writer.eraseLine(cell / columns)
 }
 
-// suggest is go-prompt's completion callback.
-func (e *editor) suggest(doc prompt.Document) []prompt.Suggest {
-	e.writer.beforeCursor, e.writer.atEnd = doc.TextBeforeCursor(), doc.TextAfterCursor() == ""
-	if doc.Text == "" && doc.LastKeyStroke() == 0 {
+// beforeDraw prepares the hint and the menu after each key. It is go-prompt's completion callback, but returns no
+// suggestions because the writer draws the menu.
+func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
+	e.writer.beforeCursor, e.writer.menu = doc.TextBeforeCursor(), nil
+	switch {
+	case doc.Text == "" && doc.LastKeyStroke() == 0:
 		return nil // go-prompt passes an empty document to reset its list
+	case e.justSelected: // keep the menu of the typed text
+		e.justSelected, e.hint, e.writer.hint = false, hint{}, ""
+	default:
+		e.trackChange(doc)
+		e.updateHint(doc)
+		e.menu = nil
+		if e.search != nil {
+			e.prefix = e.search.prompt(doc.Text, e.size)
+			return nil
+		}
+		e.changes.record(doc)
+		e.menu = e.suggest(doc)
 	}
-	e.trackChange(doc)
-	e.updateHint(doc)
-	e.menuOpen = false
-	if e.search != nil {
-		e.prefix = e.search.prompt(doc.Text, e.size)
-		e.fitMenu(doc.Text)
-		return nil
+	if e.menu != nil {
+		e.writer.menu = e.drawMenu(doc)
 	}
-	e.changes.record(doc)
+	return nil
+}
+
+// suggest returns the menu for a line, or nil if it has none.
+func (e *editor) suggest(doc prompt.Document) *menu {
 	if e.continuation { // the text is part of a value
-		e.fitMenu(doc.Text)
 		return nil
 	}
-	list := e.completer.suggest(doc)
-	if line := doc.TextBeforeCursor(); e.tabbed != "" && !e.completer.isPending(e.tabbed) {
+	line, list := doc.TextBeforeCursor(), e.completer.suggest(doc)
+	if e.tabbed != "" && !e.completer.isPending(e.tabbed) {
 		if e.tabbed == line && list != nil {
 			e.term.inject(tabKey)
 		}
 		e.tabbed = ""
 		e.term.releaseDelayed()
 	}
-	n := e.fitMenu(doc.Text)
-	if n == 0 || e.menuClosed || restOfName(&doc) != "" || hasGaps(e.prefix+doc.Text, int(e.size.Col)) {
+	m := newMenu(line, list, e.completer.sourceSuggestions)
+	if m == nil || e.menuClosed || restOfName(&doc) != "" {
 		return nil
 	}
-	const margins = 3 // a space on each side, and go-prompt's scrollbar
-	list, separators := shorten(list, doc.TextBeforeCursor(), int(e.size.Col)-width(e.prefix)-margins)
-	e.set(prompt.OptionCompletionWordSeparator(separators))
-	e.menuOpen, e.menuStyles = len(list) > 0, stylesByText(list, e.completer.sourceSuggestions)
-	if len(list) > 0 && e.completer.sourceSuggestions[0].Total > n {
-		list = slices.Clone(list)
-		count := fmt.Sprintf("%d of %s", min(n, len(list)), groupDigits(e.completer.sourceSuggestions[0].Total))
-		list[0].Description = strings.TrimPrefix(list[0].Description+", "+count, ", ")
-	}
-	return list
+	m.arrange(e.menuArea(doc.Text))
+	return m
 }
 
-// stylesByText maps the text of each menu row to its style. rows[i] corresponds to sources[i]. The text is
-// the key because go-prompt does not tell the writer which row it is drawing.
-func stylesByText(rows []prompt.Suggest, sources []Suggestion) map[string]palette.Style {
-	styles := make(map[string]palette.Style)
-	for i, row := range rows {
-		switch {
-		case sources[i].Parent:
-			styles[row.Text] = palette.Parent
-		case sources[i].Ephemeral:
-			styles[row.Text] = palette.Ephemeral
-		}
-	}
-	return styles
+// menuArea returns the space for menu entries below line. It excludes the footer, and the last column because
+// terminals differ in how they wrap there.
+func (e *editor) menuArea(line string) (columns, rows int) {
+	_, end := fillGaps(e.prefix+line, 0, int(e.size.Col))
+	return int(e.size.Col) - 1, int(e.size.Row) - end/int(e.size.Col) - 2
 }
 
-// groupDigits formats a number with its digits in groups of three.
-func groupDigits(n int) string {
-	text := strconv.Itoa(n)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
+// drawMenu returns the rows of the menu, aligned with the word being completed. A menu that opened by itself takes
+// at most half of the window, so that typing does not scroll the last command's output away.
+func (e *editor) drawMenu(doc prompt.Document) []string {
+	typed := e.menu.typed
+	columns, rows := e.menuArea(doc.Text)
+	if e.expandedFor != typed {
+		rows = min(rows, max(minMenuRows, int(e.size.Row)/2))
 	}
-	return text
-}
-
-// fitMenu limits the menu to the rows available below line and returns that limit. A taller menu would make
-// go-prompt clear the screen. Like go-prompt, fitMenu uses the window size from when Input started, because
-// go-prompt panics if the list shrinks while a suggestion is selected.
-func (e *editor) fitMenu(line string) int {
-	used := (width(e.prefix)+width(line))/int(e.size.Col) + 2
-	n := max(0, min(maxSuggestions, int(e.size.Row)-used))
-	e.set(prompt.OptionMaxSuggestion(uint16(n)))
-	return n
+	wordColumn := width(e.prefix+typed[:strings.LastIndexByte(typed, ' ')+1]) % int(e.size.Col)
+	return e.menu.draw(columns, rows, wordColumn-1, e.FindCommand != nil && palette.Enabled(os.Getenv))
 }
 
 // set changes a go-prompt option.
@@ -261,13 +246,16 @@ func (e *editor) set(option prompt.Option) {
 
 // width returns the number of columns of a text.
 func width(text string) int {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return len(text)
+	}
 	b := prompt.NewBuffer()
 	b.InsertText(text, false, true)
 	return b.DisplayCursorPosition()
 }
 
-// firstTab inserts the common prefix of all suggestions. If there is nothing to insert, it passes Tab to
-// go-prompt, which selects a suggestion. If the suggestions are still pending, it briefly delays further
+// firstTab inserts the common prefix of all suggestions. If there is nothing to insert, it passes the key
+// to tab, which selects a suggestion. If the suggestions are still pending, it briefly delays further
 // keys.
 func (e *editor) firstTab(b *prompt.Buffer) {
 	defer e.term.release(false)
@@ -289,21 +277,21 @@ func (e *editor) firstTab(b *prompt.Buffer) {
 	}
 	if rest := e.completer.commonPart(line); rest != "" && e.search == nil {
 		b.InsertText(rest, false, true)
+		e.expandedFor = line + rest
 		return
 	}
 	e.term.inject("\t")
 }
 
-// tab accepts a unique suggestion immediately. go-prompt would only select it and accept it on the next key.
+// tab selects the next suggestion, and accepts it if it is the only one.
 func (e *editor) tab(b *prompt.Buffer) {
 	defer e.term.release(false)
-	line := b.Document().TextBeforeCursor()
-	if e.completer.shownFor != line || len(e.completer.shown) != 1 {
+	if !e.moveSelection(b, menuMoves[nextEntryKey]) || len(e.menu.entries) != 1 || !e.justSelected {
 		return
 	}
-	text := e.completer.shown[0].Text
-	e.accepted = line[:strings.LastIndexByte(line, ' ')+1] + text
-	switch s := e.completer.sourceSuggestions[0]; {
+	text := e.menu.entries[0].Text
+	e.accepted = e.menu.line()
+	switch s := e.menu.sources[0]; {
 	case strings.HasSuffix(strings.TrimRight(text, `'"`), "/"):
 		e.suffix = ""
 	case s.Parent:
@@ -320,6 +308,7 @@ func (e *editor) tab(b *prompt.Buffer) {
 // dropStatement makes Ctrl-C drop the previous lines of the statement too.
 func (e *editor) dropStatement(*prompt.Buffer) {
 	e.editing, e.writer.hint = editing{cut: e.cut}, ""
+	e.completer.reset()
 	e.offerHistory("")
 	if e.continuation {
 		e.dropped, e.leaving = true, true

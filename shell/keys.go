@@ -38,6 +38,16 @@ const (
 	editedKey   = "\x1b[edited" // replaces the line with editing.edited
 )
 
+// Synthetic keys that move the selection in the menu. menuKeys binds them.
+const (
+	nextEntryKey      = "\x1b[next-entry"
+	previousEntryKey  = "\x1b[previous-entry"
+	nextColumnKey     = "\x1b[next-column"
+	previousColumnKey = "\x1b[previous-column"
+	nextPageKey       = "\x1b[next-page"
+	previousPageKey   = "\x1b[previous-page"
+)
+
 // These sequences turn bracketed paste mode on and off.
 const (
 	enableBracketedPaste  = "\x1b[?2004h"
@@ -70,6 +80,11 @@ const (
 	keyWordRight = "\x1b[1;5C"
 	keyUp        = "\x1b[A"
 	keyDown      = "\x1b[B"
+	keyRight     = "\x1b[C"
+	keyLeft      = "\x1b[D"
+	keyShiftTab  = "\x1b[Z"
+	keyPageUp    = "\x1b[5~"
+	keyPageDown  = "\x1b[6~"
 	keyHome      = "\x1b[H"
 	keyEnd       = "\x1b[F"
 )

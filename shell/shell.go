@@ -24,6 +24,7 @@ type Suggestion struct {
 	Parent      bool   // it is a directory with children: insert a / after it
 	Ephemeral   bool   // it is an ephemeral znode, which has a colour of its own
 	Total       int    // in the first suggestion: number of all suggestions, if the list is incomplete
+	Hidden      bool   // it is not shown, and only limits the common prefix that Tab inserts
 }
 
 // Shell reads and runs lines. In, Out, Err and Run are required.

@@ -10,7 +10,7 @@ import (
 	"github.com/c-bata/go-prompt"
 )
 
-// TestSuggestionsShowWhereTheyDiffer: those that have no room begin later, and what the library makes of the
+// TestSuggestionsShowWhereTheyDiffer: those that have no room begin later, and what the menu makes of the
 // line with one of them stays the same.
 func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
 	for _, c := range []struct {
@@ -34,11 +34,12 @@ func TestSuggestionsShowWhereTheyDiffer(t *testing.T) {
 		for _, text := range c.list {
 			list = append(list, prompt.Suggest{Text: text})
 		}
-		short, separators := shorten(list, c.line, c.room)
+		short := shorten(list, c.line, c.room, false)
 		var got []string
 		for i, s := range short {
 			got = append(got, s.Text)
-			if made := c.line[:strings.LastIndexAny(c.line, separators)+1] + s.Text; made != c.line[:strings.LastIndex(c.line, " ")+1]+c.list[i] {
+			m := menu{typed: c.line, entries: list, selected: i}
+			if made := m.line(); made != c.line[:strings.LastIndex(c.line, " ")+1]+c.list[i] {
 				t.Errorf("%q, %d: the line becomes %q with %s", c.line, c.room, made, c.list[i])
 			}
 		}

@@ -32,7 +32,8 @@ type terminal struct {
 	gone       bool        // the terminal was closed
 	blocked    bool        // a key in blockingKeys is still being handled
 	searching  bool        // Enter accepts the line that Ctrl-R has found
-	choosing   bool        // a suggestion may be selected, so the next Tab selects the next one
+	choosing   bool        // a suggestion is selected, so Tab, Up and Down move the selection
+	inColumns  bool        // the menu has several columns, so Left and Right move the selection too
 	addedSlash bool        // Tab has added a / to a word, so ignore a typed one
 	waiting    *time.Timer // non-nil while keys are delayed after Tab; see delayKeys
 	paused     bool        // return no keys until the next Setup
@@ -209,8 +210,8 @@ func (t *terminal) nextKey(timedOut bool) ([]byte, bool) {
 	if len(key) == 0 {
 		return []byte{0}, false
 	}
-	t.choosing = key[0] == '\t' || (t.choosing && menuKeys[string(key)])
-	t.blocked = blockingKeys[string(key)]
+	t.choosing = false // the handler of a menu key sets it again
+	t.blocked = blockingKeys[string(key)] || menuMoves[string(key)] != nil
 	t.paused = key[0] == '\r' || key[0] == keyStop || string(key) == leaveKey
 	return key, true
 }
@@ -222,6 +223,18 @@ func (t *terminal) translate(key []byte) []byte {
 		return []byte(tabKey)
 	case k == keyDown && !t.choosing:
 		return []byte(downKey)
+	case k == keyDown:
+		return []byte(nextEntryKey)
+	case k == keyUp && t.choosing, k == keyShiftTab:
+		return []byte(previousEntryKey)
+	case k == keyRight && t.choosing && t.inColumns:
+		return []byte(nextColumnKey)
+	case k == keyLeft && t.choosing && t.inColumns:
+		return []byte(previousColumnKey)
+	case k == keyPageDown:
+		return []byte(nextPageKey)
+	case k == keyPageUp:
+		return []byte(previousPageKey)
 	case k == keyUp && t.searching:
 		return []byte{keySearch}
 	case k == "\r" && t.searching:
@@ -230,11 +243,15 @@ func (t *terminal) translate(key []byte) []byte {
 	return key
 }
 
-// menuKeys are the keys besides Tab that move the menu selection: Up, Down and Shift-Tab.
-var menuKeys = map[string]bool{keyUp: true, keyDown: true, "\x1b[Z": true}
+// setChoosing records whether a suggestion is selected, and whether its menu has several columns.
+func (t *terminal) setChoosing(choosing, inColumns bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.choosing, t.inColumns = choosing, inColumns
+}
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
-// key is delivered until the handler calls release.
+// key is delivered until the handler calls release. The same applies to the keys in menuMoves.
 var blockingKeys = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
 
 // typed returns the next typed key. It skips a slash if Tab has already added one.

@@ -34,12 +34,6 @@ func fillGaps(text string, start, columns int) (filled string, end int) {
 	return b.String(), end
 }
 
-// hasGaps reports whether a line leaves a gap in a window of this width.
-func hasGaps(line string, columns int) bool {
-	filled, _ := fillGaps(line, 0, columns)
-	return len(filled) > len(line)
-}
-
 // placeCursor moves the cursor from the end of a line with gaps to where the user types.
 func (w *writer) placeCursor() {
 	_, cell := fillGaps(w.prefix()+w.beforeCursor, 0, w.columns)
@@ -52,10 +46,6 @@ func (w *writer) placeCursor() {
 // CursorUp moves the cursor up. go-prompt calls it first when returning to the start of the line, so it
 // corrects the distance if placeCursor moved the cursor.
 func (w *writer) CursorUp(rows int) {
-	if !libraryWraps && w.afterScrollbar && rows > 0 { // the row of the menu ends in the last column
-		w.WriteRawStr("\r\n")
-	}
-	w.afterScrollbar = false
 	if w.placed && !w.drawing {
 		rows, w.placed = w.placedRow, false
 		w.WriteRawStr("\r")

@@ -11,31 +11,11 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// go-prompt supports only colours, and no colour pair is readable in every theme. The writer translates these
-// two colours into text attributes.
-const (
-	faint   = prompt.DarkGray
-	reverse = prompt.White
-)
-
 // These colours are markers that tell the writer which element go-prompt draws next.
 const (
-	promptMarker     = prompt.Fuchsia
-	lineMarker       = prompt.Turquoise
-	suggestionMarker = prompt.Purple
+	promptMarker = prompt.Fuchsia
+	lineMarker   = prompt.Turquoise
 )
-
-// menuStyle returns the options that draw the menu in the terminal's own colours.
-func menuStyle() []prompt.Option {
-	return []prompt.Option{
-		prompt.OptionSuggestionTextColor(suggestionMarker), prompt.OptionSuggestionBGColor(prompt.DefaultColor),
-		prompt.OptionDescriptionTextColor(faint), prompt.OptionDescriptionBGColor(prompt.DefaultColor),
-		prompt.OptionSelectedSuggestionTextColor(prompt.DefaultColor), prompt.OptionSelectedSuggestionBGColor(reverse),
-		prompt.OptionSelectedDescriptionTextColor(prompt.DefaultColor), prompt.OptionSelectedDescriptionBGColor(reverse),
-		prompt.OptionPreviewSuggestionTextColor(prompt.DefaultColor),
-		prompt.OptionScrollbarBGColor(prompt.DefaultColor), prompt.OptionScrollbarThumbColor(prompt.DefaultColor),
-	}
-}
 
 const (
 	faintText   = "\x1b[0;2m"
@@ -43,31 +23,29 @@ const (
 	normalText  = "\x1b[0m"
 )
 
-// writer wraps go-prompt's ConsoleWriter to add syntax highlighting and history hints, and to correct line
-// wrapping. It infers the drawing phase from the order of go-prompt's calls.
+// writer wraps go-prompt's ConsoleWriter to add syntax highlighting, history hints and the menu, and to correct
+// line wrapping. It infers the drawing phase from the order of go-prompt's calls.
 type writer struct {
 	prompt.ConsoleWriter
 	term    *terminal
-	hint    string // dimmed text after the line, truncated to fit the row
-	drawing bool   // go-prompt is drawing the line being edited
-	drawn   bool   // the whole line has been drawn
+	hint    string   // dimmed text after the line, truncated to fit the row
+	menu    []string // the styled rows below the line
+	drawing bool     // go-prompt is drawing the line being edited
+	drawn   bool     // the whole line has been drawn
 
-	highlight func(marker prompt.Color, text string) palette.Text // colours the prompt, the line or a suggestion
+	highlight func(marker prompt.Color, text string) palette.Text // colours the prompt or the line
 	next      prompt.Color                                        // the text colour that go-prompt set last
 
 	prefix       func() string
 	columns      int
 	beforeCursor string // the typed text before the cursor
-	atEnd        bool   // no text follows the cursor
 
-	inLine    bool // go-prompt is writing the prompt or the line, not yet the menu
+	inLine    bool // go-prompt is writing the prompt or the line
 	end       int  // the cell after the prompt and line text written so far
 	gaps      bool // see fillGaps
 	placed    bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
 	placedRow int
 	terminal  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
-
-	afterScrollbar bool // go-prompt has just finished a menu row
 }
 
 // libraryWraps reports whether go-prompt moves to the next row after filling the last column. On Windows it
@@ -77,19 +55,10 @@ const libraryWraps = runtime.GOOS != "windows"
 // ClearTitle does nothing, to keep go-prompt from clearing the window title after each line.
 func (*writer) ClearTitle() {}
 
-// SetColor sets a colour, or the attribute that it stands for.
-func (w *writer) SetColor(text, background prompt.Color, bold bool) {
+// SetColor records which element go-prompt draws next, and resets the text style.
+func (w *writer) SetColor(text, _ prompt.Color, _ bool) {
 	w.next = text
-	switch {
-	case text == promptMarker, text == lineMarker, text == suggestionMarker:
-		w.WriteRawStr(normalText)
-	case background == reverse:
-		w.WriteRawStr(reverseText)
-	case text == faint:
-		w.WriteRawStr(faintText)
-	case background == prompt.DefaultColor:
-		w.ConsoleWriter.SetColor(text, background, bold)
-	}
+	w.WriteRawStr(normalText)
 }
 
 // WriteStr writes text with highlighting. It replaces go-prompt's warning about a line that is taller than
@@ -101,12 +70,11 @@ func (w *writer) WriteStr(text string) {
 		w.drawn = true
 		return
 	}
-	if w.next != promptMarker && w.next != lineMarker && w.next != suggestionMarker {
+	if w.next != promptMarker && w.next != lineMarker {
 		w.writePlain(text)
 		return
 	}
-	line, ended := strings.CutSuffix(text, "\n")
-	styled := w.highlight(w.next, line)
+	styled := w.highlight(w.next, strings.TrimSuffix(text, "\n")) // endLine writes the newline
 	for part := range styled.Parts(0, len(styled.Plain)) {
 		if part.Style != palette.Plain {
 			w.WriteRawStr("\x1b[" + string(part.Style) + "m")
@@ -116,9 +84,22 @@ func (w *writer) WriteStr(text string) {
 			w.WriteRawStr(normalText)
 		}
 	}
-	if ended {
-		w.writePlain("\n")
+}
+
+// endLine moves below a finished line. It marks a cancelled line, which would otherwise look like one that ran.
+func (w *writer) endLine(cancelled bool) {
+	if cancelled {
+		w.WriteRawStr("^C")
 	}
+	w.WriteRawStr("\n")
+	_ = w.ConsoleWriter.Flush() // the next read detects a closed terminal
+}
+
+// writeMenu writes the menu below the line. The cursor starts and finishes at the end of the line.
+func (w *writer) writeMenu() {
+	w.WriteRawStr("\r\n" + strings.Join(w.menu, "\r\n") + "\r")
+	w.CursorUp(len(w.menu))
+	w.CursorForward(w.end % w.columns)
 }
 
 // writePlain writes text in the present style.
@@ -129,7 +110,6 @@ func (w *writer) writePlain(text string) {
 		text, w.end = fillGaps(text, w.end, w.columns)
 		w.gaps = w.gaps || len(text) > length
 	}
-	w.afterScrollbar = !w.inLine && text == " "
 	w.ConsoleWriter.WriteStr(text)
 }
 
@@ -139,8 +119,8 @@ func (w *writer) HideCursor() {
 	w.ConsoleWriter.HideCursor()
 }
 
-// EraseDown is called by go-prompt after the line's text, so this is where the hint is drawn and gaps are
-// handled.
+// EraseDown is called by go-prompt after the line's text, so this is where the hint and the menu are drawn
+// and gaps are handled.
 func (w *writer) EraseDown() {
 	hasGaps := w.inLine && w.gaps
 	wraps := hasGaps || (!libraryWraps && w.inLine && w.end > 0)
@@ -149,6 +129,9 @@ func (w *writer) EraseDown() {
 		w.WriteRawStr("\r\n")
 	}
 	w.ConsoleWriter.EraseDown()
+	if w.drawing && len(w.menu) > 0 {
+		w.writeMenu()
+	}
 	if hasGaps {
 		w.placeCursor()
 		w.terminal, w.ConsoleWriter = w.ConsoleWriter, &discard{}
@@ -166,9 +149,6 @@ func (w *writer) EraseDown() {
 func (w *writer) ShowCursor() {
 	if w.terminal != nil {
 		w.ConsoleWriter, w.terminal = w.terminal, nil
-	}
-	if w.atEnd && w.hint == "" { // a selected suggestion that wraps has been written over the menu
-		w.EraseEndOfLine()
 	}
 	w.drawing, w.drawn = false, true
 	w.ConsoleWriter.ShowCursor()

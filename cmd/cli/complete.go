@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"strconv"
@@ -204,16 +205,34 @@ func (a App) Suggest(ctx context.Context, words []string) (list []shell.Suggesti
 		list = append(list, shell.Suggestion{Text: valueOf + text, Description: strings.ReplaceAll(description, "`", ""), Open: open})
 	}
 	if strings.HasPrefix(partial, "-") {
-		global := token.In(cmd.Root().PersistentFlags())
-		rank := func(s shell.Suggestion) int {
-			if global(s.Text) != nil {
-				return 1
-			}
-			return 0
-		}
-		slices.SortStableFunc(list, func(x, y shell.Suggestion) int { return rank(x) - rank(y) })
+		sortFlags(cmd, list)
 	}
 	return list, directive&cobra.ShellCompDirectiveNoFileComp == 0
+}
+
+// sortFlags orders flag suggestions by how likely they are to be wanted: those in cmd's usage line and examples,
+// its other flags, the global flags, and --help. Within a group, flags that have a shorthand come first.
+func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
+	common, lookup, global := spec.CommonFlags(cmd), token.FlagsOf(cmd), token.In(cmd.Root().PersistentFlags())
+	ranks := make(map[string]int, len(list))
+	for _, s := range list {
+		f, rank := lookup(s.Text), len(common)
+		switch {
+		case f == nil || f.Name == "help":
+			rank = math.MaxInt
+		case slices.Contains(common, f):
+			rank = slices.Index(common, f)
+		default:
+			if global(s.Text) != nil {
+				rank += 2
+			}
+			if f.Shorthand == "" {
+				rank++
+			}
+		}
+		ranks[s.Text] = rank
+	}
+	slices.SortStableFunc(list, func(x, y shell.Suggestion) int { return ranks[x.Text] - ranks[y.Text] })
 }
 
 // parsePartial returns the command of a partially typed line, and an error if the command rejects one of its

@@ -106,13 +106,18 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	typed := strings.TrimSuffix(text, stem)
 	dir = a.LocalPath(dir)
 	files, _ := os.ReadDir(cmp.Or(dir, ".")) // completion shows no errors
+	files = slices.DeleteFunc(files, func(f os.DirEntry) bool {
+		return !strings.HasPrefix(f.Name(), stem) || (stem == "" && f.Name()[0] == '.')
+	})
 	var all []shell.Suggestion
+	if total := len(files); total > maxSuggested { // the last name limits the common prefix of the omitted ones
+		all = append(all, shell.Suggestion{Text: typed + files[total-1].Name(), Total: total, Hidden: true})
+		files = files[:maxSuggested]
+	}
 	for _, f := range files {
-		if len(all) < maxSuggested && strings.HasPrefix(f.Name(), stem) && (stem != "" || f.Name()[0] != '.') {
-			info, err := os.Stat(filepath.Join(dir, f.Name())) // follows symbolic links
-			isDir := err == nil && info.IsDir()
-			all = append(all, shell.Suggestion{Text: typed + f.Name(), Open: isDir, Parent: isDir})
-		}
+		info, err := os.Stat(filepath.Join(dir, f.Name())) // follows symbolic links
+		isDir := err == nil && info.IsDir()
+		all = append(all, shell.Suggestion{Text: typed + f.Name(), Open: isDir, Parent: isDir})
 	}
 	return all
 }
@@ -160,7 +165,7 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	}
 	total := len(names)
 	if total > maxSuggested { // Tab inserts the common prefix, so add an entry that stands for the omitted names
-		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Open: true})
+		c.paths = append(c.paths, shell.Suggestion{Text: typed + cli.CommonPrefix(names[0], names[total-1]), Hidden: true})
 	}
 	if total > 0 && strings.HasPrefix(names[0], stem) { // fuzzy matches keep their ranking
 		names = slices.SortedFunc(slices.Values(names[:min(total, maxSorted)]), children.Compare)
@@ -169,7 +174,7 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	if total == 1 {
 		z.awaitDescription(cmd.Context(), dir, names[0])
 	}
-	about := z.describe(dir, names[:min(maxDescribed, len(names))])
+	about := z.describe(dir, names)
 	locations := spec.Of(cmd).Takes(spec.Location)
 	for i, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) {
@@ -179,10 +184,8 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 		if typed == "" {
 			s.Text = argument.Relative(name, locations)
 		}
-		if i < len(about) {
-			s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].parent, about[i].ephemeral
-			s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // the name of a child may follow
-		}
+		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].parent, about[i].ephemeral
+		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // the name of a child may follow
 		if strings.HasSuffix(name, " ") {
 			s.Description = strings.TrimSuffix("ends with a space, "+s.Description, ", ")
 		}

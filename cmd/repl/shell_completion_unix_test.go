@@ -95,11 +95,11 @@ func TestSuggestionsOfManyChildren(t *testing.T) {
 	}
 	w := shellOn(t, servers)
 	w.Send("get /big/n")
-	w.Shows("8 of 50,000")
+	w.Shows("1-72 of 50,000")
 	w.Send("\t")
 	w.Shows("get /big/node-\n")
 	w.Send("1234")
-	w.Shows("8 of 10")
+	w.Shows("1-10 of 10")
 	w.Send("\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f\x7f49999")
 	w.Shows("get /big/49999\n")
 	w.Shows("/big/node-49999")

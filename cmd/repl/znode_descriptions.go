@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// maxDescribed is how many of the suggestions are described.
-	maxDescribed = 50
 	// descriptionTTL is the age after which the next key press refetches a description.
 	descriptionTTL = 2 * time.Second
 	// descriptionWait is the maximum wait for the description of a unique match.
