@@ -1,6 +1,7 @@
 package coord
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/waitreason"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -44,6 +46,15 @@ func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 	return path, cli.CheckName(cmd, "--round", c.round, func(name string) { path = ops.Join(path, name) })
 }
 
+// listArrivalsOnTimeout calls enter, and prints the members that have arrived if it times out.
+func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, enter func() error) (err error) {
+	waitreason.Arrivals(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.Notice, func() bool {
+		err = enter()
+		return errors.Is(cli.TimeoutCause(ctx, err), recipes.ErrWaitTimeout) || errors.Is(err, recipes.ErrBusy)
+	})
+	return err
+}
+
 func newBarrierEnter(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
 	var meet barrierFlags
@@ -68,7 +79,7 @@ To meet Curator's DistributedDoubleBarrier or kazoo's DoubleBarrier, use 'barrie
 
 Exit codes:
   65  the other processes wait for a different N, or PATH is empty or has another value
-  75  -w has run out`,
+  75  -w has run out; stderr lists the members that arrived`,
 		Example: `  zooctl barrier enter /job/phase -n 3
   ./map.sh && zooctl barrier enter /job/phase -n 3 -w 1h && ./reduce.sh`,
 		Annotations: spec.Writes(spec.Znode),
@@ -81,7 +92,9 @@ Exit codes:
 			m.ID = meet.id
 			err = a.Await(cmd, w, path, notOpenedReason(meet.n), func(ctx context.Context, conn *ops.Conn, _ bool) error {
 				a.StartGuard(conn)
-				return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
+				return listArrivalsOnTimeout(ctx, a, conn, path, meet.id, func() error {
+					return m.Join(spec.WaitOf(cmd).Context(ctx, recipes.ErrBusy), conn)
+				})
 			})
 			if errors.Is(err, barrier.ErrUnprepared) {
 				return &cli.Failure{Err: err, Hint: prepareMeeting.With(path, string(recipelayout.FormatMeeting(meet.n, -1)))}

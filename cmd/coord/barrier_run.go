@@ -78,7 +78,11 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 			return cli.TimeoutCause(entering, err)
 		}
 		a.StartGuard(conn)
-		m, err := barrier.EnterWith(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n, opts)
+		var m *barrier.Member
+		err := listArrivalsOnTimeout(entering, a, conn, path, opts.ID, func() (err error) {
+			m, err = barrier.EnterWith(spec.WaitOf(cmd).Context(entering, errTimeout), conn, path, n, opts)
+			return err
+		})
 		if err != nil {
 			return cli.TimeoutCause(entering, err)
 		}

@@ -1,12 +1,25 @@
 package status
 
 import (
+	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
 )
+
+// BarrierWaiters returns the members that are waiting at a barrier. ok is false if they cannot be read, or if a
+// round is in progress.
+func BarrierWaiters(ctx context.Context, conn *ops.Conn, path string) (members []Client, ok bool) {
+	r := reader{ctx: ctx, conn: conn, bulk: new(sync.Mutex)}
+	recipe := r.barrier(path)
+	if recipe == nil || recipe.State != Waiting || r.err != nil {
+		return nil, recipe == nil && r.err == nil
+	}
+	return recipe.Members.Get()
+}
 
 // barrier reads a counting barrier ('barrier enter', called a meeting in recipelayout) or a double barrier.
 func (r *reader) barrier(path string) *Recipe {

@@ -59,8 +59,12 @@ func NoWorker(conn *ops.Conn, pool string) Reason {
 	}
 }
 
-// maxHoldersListed limits the number of permit holders listed in a message.
-const maxHoldersListed = 10
+// Limits on the number of names in a message. The list of barrier members is longer, because the user needs it to
+// find the missing ones.
+const (
+	maxHoldersListed = 10
+	maxMembersListed = 100
+)
 
 // PermitHolders returns a Reason that lists the current holders of a semaphore.
 func PermitHolders(conn *ops.Conn, semaphore string) Reason {
@@ -70,12 +74,21 @@ func PermitHolders(conn *ops.Conn, semaphore string) Reason {
 			return "", err
 		}
 		var names []string
-		for _, h := range holders[:min(len(holders), maxHoldersListed)] {
-			names = append(names, fmt.Sprintf("%.100q", strings.TrimSpace(h.Who)))
+		for _, h := range holders {
+			names = append(names, h.Who)
 		}
-		if more := len(holders) - len(names); more > 0 {
-			names = append(names, fmt.Sprint("and ", more, " more"))
-		}
-		return "waiting for a permit of " + semaphore + ", held by " + strings.Join(names, ", "), nil
+		return "waiting for a permit of " + semaphore + ", held by " + listNames(names, maxHoldersListed), nil
 	}
+}
+
+// listNames quotes up to limit names, and counts the rest.
+func listNames(names []string, limit int) string {
+	var listed []string
+	for _, name := range names[:min(len(names), limit)] {
+		listed = append(listed, fmt.Sprintf("%.100q", strings.TrimSpace(name)))
+	}
+	if more := len(names) - len(listed); more > 0 {
+		listed = append(listed, fmt.Sprint("and ", more, " more"))
+	}
+	return strings.Join(listed, ", ")
 }

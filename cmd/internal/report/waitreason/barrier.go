@@ -1,0 +1,57 @@
+package waitreason
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/ensemble/status"
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const (
+	// arrivalsLead is how long before its deadline a waiter lists the members of a barrier.
+	arrivalsLead = 500 * time.Millisecond
+	// arrivalsTimeout limits how long the list may delay a timeout error.
+	arrivalsTimeout = 2 * time.Second
+)
+
+// Arrivals runs wait, which waits at a barrier until ctx is done. If wait times out, Arrivals passes
+// the members that arrived to notice. self is the name of this member.
+//
+// Members often share a time limit and withdraw together, so they are also listed shortly before the deadline.
+func Arrivals(ctx context.Context, conn *ops.Conn, path, self string, notice func(string), wait func() (timedOut bool)) {
+	var earlier []status.Client
+	var wg sync.WaitGroup
+	waiting, stop := context.WithCancel(ctx)
+	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) > arrivalsLead {
+		wg.Go(func() {
+			if await.Pause(waiting, time.Until(deadline)-arrivalsLead) {
+				earlier, _ = status.BarrierWaiters(waiting, conn, path)
+			}
+		})
+	}
+	timedOut := wait()
+	stop()
+	wg.Wait()
+	if !timedOut || !conn.Connected() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), arrivalsTimeout)
+	defer cancel()
+	remaining, ok := status.BarrierWaiters(ctx, conn, path)
+	if !ok {
+		return
+	}
+	names := []string{self}
+	for _, member := range slices.Concat(earlier, remaining) {
+		names = append(names, cmp.Or(member.Who, "session "+member.Session))
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	notice(fmt.Sprintf("%d arrived at %s: %s", len(names), path, listNames(names, maxMembersListed)))
+}
