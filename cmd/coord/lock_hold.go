@@ -2,10 +2,13 @@ package coord
 
 import (
 	"context"
+	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -70,13 +73,20 @@ Exit codes:
 			path := a.Path(args[0])
 			h.Data = []byte(strings.TrimSuffix(recipes.Who(), strconv.Itoa(os.Getpid())) + strconv.Itoa(script.PID))
 			return a.InBackground(cmd, script, []string{path}, func(_ context.Context, answer func()) error {
-				if err := checkLockFileDir(); err != nil {
+				dir, err := lockFileDir()
+				if err != nil {
 					return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: err, Hint: "set TMPDIR to a writable directory"}
 				}
 				return h.run(a, cmd, []string{path}, nil, func(ctx context.Context, c holding.Client, run runner.Command) (holding.Result, error) {
+					owner := holding.Owner{PID: script.PID, Servers: a.Line.Target.String(), Path: path}
+					if !h.Try && owner.Holds(dir) {
+						a.Notice(fmt.Sprintf("process %d already holds %s and may be waiting for itself; in a subshell, set me=$BASHPID and pass --pid $me", script.PID, path))
+					}
 					return h.Keep(ctx, c, func(held *recipes.Held) error {
+						warnOfShortGrace(a, h.Grace, held)
 						return hold.KeepUntilReleased(ctx, held, func(file string) error {
 							defer answer()
+							_ = owner.Record(file) // only the warning above depends on it
 							subprocess.Detach()
 							return printLockVariables(a, held, file, run.Env)
 						}, onLost)
@@ -89,19 +99,27 @@ Exit codes:
 	script.Flag(cmd)
 	cmd.Flags().Var((*cli.Duration)(&h.Terms.Delay), "lock-delay", "`TIME`: wait this long first if the last holder was lost")
 	cmd.Flags().BoolVar(&term, "term", false, "send SIGTERM to the script if the lock is lost")
-	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the longest step of the script; the lock counts as lost this long before another client can get it")
+	cmd.Flags().Var(&a.Line.Running.Grace, "grace", "`TIME`: the longest step of the script; the lock counts as lost this long before another client can get it, if the session timeout allows")
 	return cmd
 }
 
-// checkLockFileDir checks that a lock file can be created, so that a script does not wait for the lock only
-// to fail afterwards.
-func checkLockFileDir() error {
-	f, err := userdir.CreateTemp("zooctl-hold-")
+// warnOfShortGrace warns if the session timeout is too short for the grace period that the user requested.
+func warnOfShortGrace(a *cli.App, requested time.Duration, held *recipes.Held) {
+	if grace := held.Grace(); grace < requested {
+		a.Notice(fmt.Sprintf("--grace %v is reduced to %v by the session timeout of %v, so a longer step may overlap with the next holder; "+
+			"raise --session-timeout, or write with --fenced", requested, grace.Truncate(time.Millisecond), held.Conn().SessionTimeout()))
+	}
+}
+
+// lockFileDir returns the directory for lock files. It checks that one can be created, so that a script does not
+// wait for the lock only to fail afterwards.
+func lockFileDir() (string, error) {
+	f, err := userdir.CreateTemp(holding.LockFilePrefix)
 	if err != nil {
-		return errtext.New(failure.ErrNotWritten, "cannot create the lock file in %s: %s", os.TempDir(), failure.ReasonOf(err))
+		return "", errtext.New(failure.ErrNotWritten, "cannot create the lock file in %s: %s", os.TempDir(), failure.ReasonOf(err))
 	}
 	defer f.Close()
-	return os.Remove(f.Name())
+	return filepath.Dir(f.Name()), os.Remove(f.Name())
 }
 
 // printLockVariables prints the variables that describe the lock to a script.

@@ -1,0 +1,57 @@
+package holding
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/recipes/hold"
+)
+
+// LockFilePrefix begins the name of each lock file that package hold creates.
+const LockFilePrefix = "zooctl-hold-"
+
+// maxLockFile exceeds the size of any lock file.
+const maxLockFile = 1 << 20
+
+// Owner identifies a lock and the script for which 'lock hold' keeps it. It is recorded in the local lock file,
+// because the lock's znode contains only the --id if one is given.
+type Owner struct {
+	PID           int
+	Servers, Path string
+}
+
+func (o Owner) line() []byte {
+	return fmt.Appendf(nil, "\nowner %d %q %q\n", o.PID, o.Servers, o.Path)
+}
+
+// Record appends o to a lock file. It must be called before the script learns the file's name, since a release
+// request has to be the last line.
+func (o Owner) Record(file string) error {
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(o.line())
+	return errors.Join(err, f.Close())
+}
+
+// Holds reports whether a lock file in dir shows that the script holds the lock already.
+func (o Owner) Holds(dir string) bool {
+	entries, _ := os.ReadDir(dir) // the result is only used for a warning
+	return slices.ContainsFunc(entries, func(entry os.DirEntry) bool {
+		if !strings.HasPrefix(entry.Name(), LockFilePrefix) {
+			return false
+		}
+		if info, err := entry.Info(); err != nil || !info.Mode().IsRegular() || info.Size() > maxLockFile {
+			return false
+		}
+		file := filepath.Join(dir, entry.Name())
+		data, err := os.ReadFile(file)
+		return err == nil && bytes.Contains(data, o.line()) && hold.Check(file) == nil
+	})
+}
