@@ -16,9 +16,17 @@ import (
 // recordTimeout bounds the writing of informational records that the command does not depend on.
 const recordTimeout = 5 * time.Second
 
+// process returns the host and PID for a record, or "" if they are the client's name already.
+func (h *Held) process() string {
+	if process := Who(); process != h.clientName {
+		return process
+	}
+	return ""
+}
+
 // endRecord builds the record of how a command finished. began is its start time on the server clock.
 func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupted bool) recipelayout.End {
-	end := recipelayout.End{Who: h.clientName, At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
+	end := recipelayout.End{Who: h.clientName, Process: h.process(), At: h.serverNow(), Took: h.serverNow().Sub(began), Code: o.Code}
 	switch {
 	case o.Lost:
 		end.Status = recipelayout.RunLost
@@ -43,7 +51,7 @@ func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipe
 		return
 	}
 	for i, path := range h.paths {
-		run := recipelayout.PastRun{Began: began, Who: h.clientName, Node: h.primaryNodes[i], Fence: h.fence, End: end}
+		run := recipelayout.PastRun{Began: began, Who: h.clientName, Process: h.process(), Node: h.primaryNodes[i], Fence: h.fence, End: end}
 		path += recipelayout.HistorySuffix
 		h.recordOrWarn(ctx, "record the run in "+path, func(ctx context.Context) error { return h.addToHistory(ctx, path, run) })
 	}

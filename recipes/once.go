@@ -108,7 +108,7 @@ func (h *Held) beginOnce(ctx context.Context) (run *onceRun, err error) {
 		return nil, err
 	}
 	// Round strips the monotonic clock reading, which does not advance while the machine sleeps.
-	next := recipelayout.Run{Began: h.serverNow(), Who: h.clientName, Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
+	next := recipelayout.Run{Began: h.serverNow(), Who: h.clientName, Process: h.process(), Tick: h.terms.Asked.Round(0).Add(h.clock.offset()), Paths: h.paths, Once: h.terms.Once}
 	if err := h.checkDone(ctx, run.done, next.Tick); err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ shows which clients share the lock, and which were asked to release it.
 					if err != nil {
 						return err
 					}
-					return a.Print(historyView(runs))
+					return a.Print(historyView(runs, a.Terminal))
 				}
 				queue, err := recipes.Contenders(ctx, conn, a.Path(args[0]))
 				if err != nil {
@@ -63,10 +63,15 @@ shows which clients share the lock, and which were asked to release it.
 
 var errNoHistory = errtext.New(ops.ErrNoNode, "the lock has no history")
 
-func historyView(runs []status.Run) render.View {
+func historyView(runs []status.Run, terminal bool) render.View {
 	return render.Table[status.Run]{Rows: render.Rows(runs), Columns: []render.Column[status.Run]{
 		{Name: "began", Cell: func(r status.Run) any { return r.Began }},
-		{Name: "who", Cell: func(r status.Run) any { return r.Who }},
+		{Name: "who", Cell: func(r status.Run) any {
+			if terminal && r.Process != "" {
+				return r.Who + " on " + r.Process
+			}
+			return r.Who
+		}},
 		{Name: "took", Cell: func(r status.Run) any {
 			if r.Seconds == nil {
 				return "-"

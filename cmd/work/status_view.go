@@ -95,7 +95,7 @@ func (w recipeFormatter) details(j status.Recipe) string {
 		add("last success", w.success(j), "")
 		add("first try", w.timestamp(j.Tried), "")
 		if f := j.Failure; f != nil {
-			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.name(f.Who), " ("+f.Reason+")")
+			add("last failure", w.timestamp(status.Known(f.At))+" by "+w.client(f.Who, f.Process), " ("+f.Reason+")")
 		}
 		add("locks", strings.Join(j.Locks, " "), "")
 	}
@@ -174,6 +174,14 @@ func (w recipeFormatter) name(who string) string {
 	return who
 }
 
+// client formats the client of a run record. A terminal also shows the host and PID of a client that used --id.
+func (w recipeFormatter) client(who, process string) string {
+	if w.terminal && process != "" {
+		return w.name(who) + " on " + process
+	}
+	return w.name(who)
+}
+
 func (w recipeFormatter) examples(f status.Metric[[]status.Client]) string {
 	if all, _ := f.Get(); len(all) == 0 {
 		return ""
@@ -213,7 +221,7 @@ func (w recipeFormatter) success(j status.Recipe) string {
 	case j.By == "":
 		return w.timestamp(j.Success)
 	}
-	return w.timestamp(j.Success) + " by " + w.name(j.By)
+	return w.timestamp(j.Success) + " by " + w.client(j.By, j.Process)
 }
 
 // shortAge formats d in its largest unit. d may be negative if the server's clock is ahead.

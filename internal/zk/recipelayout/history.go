@@ -32,11 +32,12 @@ const (
 
 // End records how and when a run finished.
 type End struct {
-	Status RunStatus     `json:"status"`
-	Code   int           `json:"code"` // the command's exit code
-	Who    string        `json:"who"`
-	At     time.Time     `json:"at"`
-	Took   time.Duration `json:"took_ns"`
+	Status  RunStatus     `json:"status"`
+	Code    int           `json:"code"` // the command's exit code
+	Who     string        `json:"who"`
+	Process string        `json:"process,omitempty"` // HOST:PID, if Who is another name
+	At      time.Time     `json:"at"`
+	Took    time.Duration `json:"took_ns"`
 }
 
 // Reason returns a short description of the outcome.
@@ -49,11 +50,12 @@ func (e End) Reason() string {
 
 // PastRun is one entry in a history. Its times use the servers' clock.
 type PastRun struct {
-	Began time.Time `json:"began"`
-	Who   string    `json:"who"`
-	Node  string    `json:"node"`  // the holder's lock znode
-	Fence int64     `json:"fence"` // fencing token, unique to this run
-	End   *End      `json:"end,omitempty"`
+	Began   time.Time `json:"began"`
+	Who     string    `json:"who"`
+	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Node    string    `json:"node"`              // the holder's lock znode
+	Fence   int64     `json:"fence"`             // fencing token, unique to this run
+	End     *End      `json:"end,omitempty"`
 }
 
 // History is the value of PATH.history, as JSON.
@@ -84,8 +86,8 @@ func (h History) With(run PastRun, keep int) History {
 	}
 	first, size := len(runs)-1, 0
 	for ; first > 0 && len(runs)-first < min(keep, MaxHistory); first-- {
-		const fixedBytes = 250
-		if size += fixedBytes + 2*len(runs[first-1].Who) + len(runs[first-1].Node); size > maxHistoryBytes {
+		const fixedBytes = 280
+		if size += fixedBytes + 2*len(runs[first-1].Who+runs[first-1].Process) + len(runs[first-1].Node); size > maxHistoryBytes {
 			break
 		}
 	}

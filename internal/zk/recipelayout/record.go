@@ -19,8 +19,9 @@ func ClientName(id string) string { return fmt.Sprintf("%.256s", strings.Replace
 
 // Run is the JSON value of a run record. Its times use the servers' clock.
 type Run struct {
-	Began time.Time `json:"began"`
-	Who   string    `json:"who"`
+	Began   time.Time `json:"began"`
+	Who     string    `json:"who"`
+	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
 	// Tick is when the first client requested the lock for this run. The period is measured from Tick, so
 	// that waiting, takeovers and retries do not shift the schedule. If it is zero, Began is used.
 	Tick  time.Time `json:"tick,omitzero"`

@@ -15,6 +15,7 @@ import (
 type Run struct {
 	Began   time.Time              `json:"began"`
 	Who     string                 `json:"who"`
+	Process string                 `json:"process,omitempty"` // HOST:PID, if Who is another name
 	Status  recipelayout.RunStatus `json:"status"`
 	Code    *int                   `json:"code,omitempty"` // exit code; nil if none was recorded
 	Seconds *float64               `json:"seconds,omitempty"`
@@ -50,7 +51,7 @@ func History(ctx context.Context, conn *ops.Conn, lock string) ([]Run, error) {
 	}
 	runs := make([]Run, len(history.Runs))
 	for i, past := range history.Runs {
-		runs[i] = Run{Began: past.Began.UTC(), Who: clientName(past.Who), Status: recipelayout.RunLost, Fence: past.Fence}
+		runs[i] = Run{Began: past.Began.UTC(), Who: clientName(past.Who), Process: clientName(past.Process), Status: recipelayout.RunLost, Fence: past.Fence}
 		if end := past.End; end != nil {
 			runs[i].Status, runs[i].Code, runs[i].Seconds = end.Status, &end.Code, new(end.Took.Seconds())
 		} else if holders[past.Node] || past.Fence > listed {

@@ -14,14 +14,14 @@ func (r *reader) once(stem string) *Recipe {
 	if doneRead && triedRead && done.Began.IsZero() && tried.Began.IsZero() {
 		return nil
 	}
-	recipe := &Recipe{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Final: done.Once}
+	recipe := &Recipe{State: Done, Success: timeIf(done.Began, doneRead), By: clientName(done.Who), Process: clientName(done.Process), Final: done.Once}
 	last := done
 	if tried.Began.After(done.Began) || !triedRead {
 		last = tried
 		recipe.State = Tried
 		recipe.Tried = timeIf(earlier(firstTry, tried.Began), triedRead)
 		if end := tried.Failure; end != nil && isValidJSONTime(end.At) {
-			recipe.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Reason: clientName(end.Reason())}
+			recipe.Failure = &Failure{At: end.At.UTC(), Who: clientName(end.Who), Process: clientName(end.Process), Reason: clientName(end.Reason())}
 			recipe.State = Failed
 			recipe.Trouble = "the last try, by " + recipe.Failure.Who + ", has failed: " + recipe.Failure.Reason
 		}

@@ -60,6 +60,7 @@ type Recipe struct {
 
 	Success Metric[time.Time] `json:"last_success,omitzero"`  // start of the last successful --once or --once-per run
 	By      string            `json:"by,omitempty"`           // the client of that run
+	Process string            `json:"process,omitempty"`      // HOST:PID, if By is another name
 	Tried   Metric[time.Time] `json:"tried,omitzero"`         // start of the first attempt after that run
 	Failure *Failure          `json:"last_failure,omitempty"` // the latest failed attempt after that run
 	Locks   []string          `json:"locks,omitempty"`        // lock paths, if the run held several
@@ -68,9 +69,10 @@ type Recipe struct {
 
 // Failure describes a failed run.
 type Failure struct {
-	At     time.Time `json:"at"`
-	Who    string    `json:"who"`
-	Reason string    `json:"reason"`
+	At      time.Time `json:"at"`
+	Who     string    `json:"who"`
+	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Reason  string    `json:"reason"`
 }
 
 // Client is a holder, a leader or a member.
