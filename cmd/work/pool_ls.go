@@ -2,6 +2,7 @@ package work
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,7 +24,7 @@ func newPoolLs(a *cli.App) *cobra.Command {
 		Long: `List the tasks of a pool that are not done, in the order of their assignment.
 
 A task is waiting until it is assigned, ready until its worker starts it, then running, and finally
-done or dead.`,
+done or dead. A terminal and JSON also show the start of a dead task's input.`,
 		Example: `  zooctl pool ls /jobs
   zooctl pool ls /jobs --state dead -o json`,
 		Annotations: spec.Reads(spec.Znode, spec.Exits(exit.BadData), spec.IfEmpty("no task in these states; --state names others")),
@@ -34,7 +35,9 @@ done or dead.`,
 				if err != nil {
 					return err
 				}
-				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: []render.Column[pool.Line]{
+				showInput := a.Terminal && slices.ContainsFunc(lines, func(l pool.Line) bool { return l.Input != "" })
+				input := func(l pool.Line) []byte { return []byte(l.Input) }
+				return a.Print(render.Table[pool.Line]{Rows: render.Rows(lines), Columns: withInput(showInput, input, []render.Column[pool.Line]{
 					{Name: "task", Cell: func(l pool.Line) any { return l.Task }},
 					{Name: "state", Cell: func(l pool.Line) any { return taskState(l.State) }},
 					{Name: "worker", Cell: func(l pool.Line) any { return l.Worker }},
@@ -44,7 +47,7 @@ done or dead.`,
 					{Name: "tags", Cell: func(l pool.Line) any { return strings.Join(l.Tags, ",") }, Wide: true},
 					{Name: "after", Cell: func(l pool.Line) any { return strings.Join(l.After, ",") }, Wide: true},
 					{Name: "why", Cell: func(l pool.Line) any { return l.Why }},
-				}})
+				})})
 			})
 		},
 	}

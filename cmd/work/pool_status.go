@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/cmd/screen"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/pool"
 )
@@ -85,6 +85,27 @@ type sample struct {
 	Rate float64 `json:"rate"` // finished tasks per second
 }
 
+// rateMeter computes the rate at which tasks finish between successful reads of a pool.
+type rateMeter struct{ last sample }
+
+// sample converts the result of [pool.Look] into a sample. A failed read has no counts, so it must not become the
+// baseline of the next rate.
+func (m *rateMeter) sample(now time.Time, s pool.Status, err error) sample {
+	next := sample{Time: now, Status: s}
+	if err != nil {
+		return next
+	}
+	if !m.last.Time.IsZero() && now.After(m.last.Time) {
+		finished := max(0, s.Ends-m.last.Ends) // the counter restarts if the pool is recreated
+		next.Rate = float64(finished) / now.Sub(m.last.Time).Seconds()
+	}
+	m.last = next
+	return next
+}
+
+// sparklineWidth is the number of rates that followPool draws.
+const sparklineWidth = 40
+
 // followPool shows the pool every second until ctx ends.
 func followPool(ctx context.Context, a *cli.App, path string) error {
 	conn, err := a.Conn(ctx)
@@ -94,16 +115,13 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 	samples := func(yield func(sample, error) bool) {
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
-		for last := (sample{}); ; {
+		var meter rateMeter
+		for {
 			s, err := pool.Look(ctx, conn, path)
-			next := sample{Time: time.Now(), Status: s}
-			if !last.Time.IsZero() {
-				next.Rate = float64(next.Ends-last.Ends) / next.Time.Sub(last.Time).Seconds()
-			}
+			next := meter.sample(time.Now(), s, err)
 			if (!ops.Transient(err) && !yield(next, err)) || ctx.Err() != nil {
 				return
 			}
-			last = next
 			select {
 			case <-tick.C:
 			case <-ctx.Done():
@@ -130,25 +148,13 @@ func followPool(ctx context.Context, a *cli.App, path string) error {
 		if err != nil {
 			return err
 		}
-		rates = append(rates[max(len(rates)-39, 0):], s.Rate)
+		rates = append(rates[max(len(rates)-sparklineWidth, 0):], s.Rate)
 		if _, err := io.WriteString(a.Out, "\x1b[H\x1b[2J"); err != nil {
 			return err
 		}
-		if err := a.Print(poolView(s.Status, render.Field{Name: "rate", Value: fmt.Sprintf("%.1f/s %s", s.Rate, sparkline(rates))})); err != nil {
+		if err := a.Print(poolView(s.Status, render.Field{Name: "rate", Value: fmt.Sprintf("%.1f/s %s", s.Rate, screen.Sparkline(rates, sparklineWidth))})); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// sparkline draws a column for each value.
-func sparkline(values []float64) string {
-	const columns = "▁▂▃▄▅▆▇█"
-	steps := []rune(columns)
-	top := max(slices.Max(values), 1)
-	line := make([]rune, len(values))
-	for i, v := range values {
-		line[i] = steps[int(v/top*float64(len(steps)-1))]
-	}
-	return string(line)
 }

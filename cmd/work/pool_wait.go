@@ -123,7 +123,7 @@ func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.S
 		return nil, err
 	}
 	defer w.warnOfTruncation(a, list...)
-	return list, a.Print(resultsView(list, w.text))
+	return list, a.Print(resultsView(list, w.text, a.Terminal))
 }
 
 // errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
@@ -149,12 +149,12 @@ func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Se
 		}
 	}
 	if !w.text || a.Output != "text" {
-		err := a.Print(render.Stream[outcome]{Events: outcomes, Columns: outcomeColumns()})
+		err := a.Print(render.Stream[outcome]{Events: outcomes, Columns: outcomeColumns(a.Terminal)})
 		return list, err
 	}
 	for o, err := range outcomes {
 		if err == nil {
-			err = a.Print(resultsView([]pool.Result{o.Result}, true))
+			err = a.Print(resultsView([]pool.Result{o.Result}, true, a.Terminal))
 		}
 		if err != nil {
 			return nil, err
@@ -177,7 +177,7 @@ func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 }
 
 // resultsView returns the results as a table, or only the output of the tasks.
-func resultsView(list []pool.Result, text bool) render.View {
+func resultsView(list []pool.Result, text, terminal bool) render.View {
 	if text {
 		data := render.Data{Many: true}
 		for _, r := range list {
@@ -189,11 +189,12 @@ func resultsView(list []pool.Result, text bool) render.View {
 	for i, r := range list {
 		rows[i] = outcome{r, render.Bytes(r.Output)}
 	}
-	return render.Table[outcome]{Rows: render.Rows(rows), Columns: outcomeColumns()}
+	hasInput := slices.ContainsFunc(list, func(r pool.Result) bool { return len(r.Payload) > 0 })
+	return render.Table[outcome]{Rows: render.Rows(rows), Columns: outcomeColumns(terminal && hasInput)}
 }
 
-func outcomeColumns() []render.Column[outcome] {
-	return []render.Column[outcome]{
+func outcomeColumns(showInput bool) []render.Column[outcome] {
+	return withInput(showInput, func(o outcome) []byte { return o.Result.Payload }, []render.Column[outcome]{
 		{Name: "task", Cell: func(o outcome) any { return o.Task }},
 		{Name: "state", Cell: func(o outcome) any { return taskState(o.State) }},
 		{Name: "code", Cell: func(o outcome) any { return o.Code }},
@@ -202,7 +203,7 @@ func outcomeColumns() []render.Column[outcome] {
 		{Name: "took", Cell: func(o outcome) any { return render.Span(o.Took) }},
 		{Name: "ended", Cell: func(o outcome) any { return o.Ended }, Wide: true},
 		{Name: "why", Cell: func(o outcome) any { return o.Why }},
-	}
+	})
 }
 
 // taskState returns the state of a task with its colour.

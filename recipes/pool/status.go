@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/text/elide"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 	"github.com/zooctl/zooctl/ops"
@@ -53,7 +54,7 @@ func Look(ctx context.Context, c *ops.Conn, path string) (Status, error) {
 			return Status{}, err
 		}
 		if *n = int(stat.NumChildren); dir != waiting {
-			s.Ends += int64(stat.Cversion)
+			s.Ends += (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts deletions as well as creations
 		}
 	}
 	if s.Leader, err = p.dispatcherName(ctx); err != nil {
@@ -123,7 +124,11 @@ type Line struct {
 	Failed   int       `json:"failed" yaml:"failed"`                   // number of failed attempts
 	Why      string    `json:"why,omitempty" yaml:"why,omitempty"`     // reason for the last failure
 	Changed  time.Time `json:"changed" yaml:"changed"`                 // when the state changed
+	Input    string    `json:"input,omitempty" yaml:"input,omitempty"` // the start of a dead task's payload, as one line
 }
+
+// maxInput is the number of payload characters in [Line.Input].
+const maxInput = 200
 
 // List returns the tasks that are in any of the given [States]. Unfinished tasks come first, in scheduling
 // order, followed by the finished ones.
@@ -160,7 +165,7 @@ func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Lin
 			return nil, err
 		}
 		for _, r := range ended {
-			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended}
+			l := Line{Task: r.Task, State: dir, Worker: r.Worker, Changed: r.Ended, Input: elide.Start(r.Payload, maxInput)}
 			lines = append(lines, l.withDescriptor(&r.desc))
 		}
 	}
