@@ -9,12 +9,16 @@ type PromptState struct {
 	ReadOnly     bool   // write commands are rejected
 	Protected    bool   // write commands need confirmation
 	Disconnected bool   // the session is currently disconnected
+
+	Session *ops.Conn // the session last used with this ensemble, or nil
 }
 
 // PromptState returns the current state without contacting a server, so the prompt never blocks on one.
 func (a *App) PromptState() PromptState {
-	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly, Disconnected: a.Shell.disconnected()}
+	s := PromptState{Name: "zooctl", ReadOnly: a.readOnly}
 	chosen, err := a.ChosenEnsemble()
+	s.Session = a.Shell.lastSessionWith(chosen)
+	s.Disconnected = s.Session != nil && !s.Session.Connected()
 	switch {
 	case a.Shell.isDemo(chosen.Servers):
 		s.Name = "demo"
@@ -30,18 +34,26 @@ func (a *App) PromptState() PromptState {
 		if servers, chroot, err := ops.ParseServers(chosen.Servers); err == nil { // the next command reports errors
 			s.Name = servers[0] + chroot
 		}
+		if origin := resolverOf(a).Origin(chosen); origin != nil {
+			s.ReadOnly, s.Protected = s.ReadOnly || origin.ReadOnly, origin.Protected
+		}
 	}
 	return s
 }
 
-// disconnected reports whether any of the shell's sessions is disconnected.
-func (s *ShellState) disconnected() bool {
+// recordSessionKey records which session a command uses for ensemble e. The prompt cannot compute the key itself,
+// because resolving a local cluster may block.
+func (s *ShellState) recordSessionKey(e Ensemble, key string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, conn := range s.conns {
-		if !conn.Connected() {
-			return true
-		}
+	if s.sessionKeys == nil {
+		s.sessionKeys = map[Ensemble]string{}
 	}
-	return false
+	s.sessionKeys[e] = key
+}
+
+func (s *ShellState) lastSessionWith(e Ensemble) *ops.Conn {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.conns[s.sessionKeys[e]]
 }

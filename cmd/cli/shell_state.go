@@ -22,8 +22,10 @@ import (
 type ShellState struct {
 	Getenv           func(string) string
 	newRoot          func(*App) *cobra.Command // builds the command tree for one invocation
-	mu               sync.Mutex                // guards conns and Secrets, which completion reads, too
+	mu               sync.Mutex                // guards conns, sessionKeys and Secrets, which completion reads, too
 	conns            map[string]*ops.Conn      // open sessions, by target key
+	sessionKeys      map[Ensemble]string       // the key in conns that was last used for each ensemble
+	trace            traceSwitch               // the trace output of conns
 	Secrets          map[string][]byte         // secrets entered at --auth prompts
 	Dir              string                    // the working znode, where relative paths start
 	PreviousDir      string                    // where 'cd -' goes

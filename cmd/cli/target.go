@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -70,8 +71,28 @@ func (a *App) KeepEnsemble() (restore func()) {
 	return func() { a.Shell.Ensemble, a.Shell.pinned = ensemble, before }
 }
 
-// UseEnsemble switches the shell's subsequent commands to e.
-func (a *App) UseEnsemble(e Ensemble) { a.Shell.use(resolverOf(a).Keep(e)) }
+// UseEnsemble switches the shell's subsequent commands to e. If e names servers of a context that the shell has
+// used, an interactive shell keeps that context's safeguards and credentials. A script drops them with a warning.
+func (a *App) UseEnsemble(e Ensemble) {
+	r := resolverOf(a)
+	kept, origin := r.KeepAsMember(e)
+	if !a.Shell.Interactive {
+		kept = r.Keep(e)
+	}
+	a.Shell.use(kept)
+	if origin == nil || (!origin.ReadOnly && !origin.Protected) {
+		return
+	}
+	safeguard := "protected"
+	if origin.ReadOnly {
+		safeguard = "read-only"
+	}
+	if a.Shell.Interactive {
+		a.Notice(fmt.Sprintf("%s belongs to %s and stays %s", e.Servers, origin.Label(), safeguard))
+	} else {
+		a.Warn(fmt.Sprintf("%s belongs to the %s %s, but that safeguard does not apply to the following commands", e.Servers, safeguard, origin.Label()))
+	}
+}
 
 func (s *ShellState) use(kept *target.Kept) {
 	kept.Demo = s.Demo != nil && s.pinned == nil

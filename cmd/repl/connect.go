@@ -2,14 +2,19 @@ package repl
 
 import (
 	"context"
+	"errors"
 
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/cmd/internal/report/outcome"
+	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/ops"
 )
+
+const connectElsewhere hints.Hint = "`connect SERVERS` connects this shell to other servers"
 
 func newConnect(a *cli.App) *cobra.Command {
 	return foregroundOnly(a, &cobra.Command{
@@ -35,7 +40,11 @@ With an argument the shell switches as with 'use', also if no server answers the
 				switchTo(a, next)
 				a.Line.Target = nil
 			}
-			return a.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
+			err = a.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
+			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" { // that flag would last for one command
+				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: connectElsewhere.With()}
+			}
+			return err
 		},
 	})
 }

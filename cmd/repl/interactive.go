@@ -28,7 +28,7 @@ func interactive(ctx context.Context, a *cli.App, s *shell.Shell, history string
 	a.Shell.Opened = reporter.opened
 	a.Shell.Interactive = true
 	s.Prompt = func() string {
-		reporter.lineRan()
+		reporter.lineRan(a.PromptState().Session)
 		return prompt(a)
 	}
 	root := a.Command(nil).Root() // build the tree once; it is too slow to build on every key press

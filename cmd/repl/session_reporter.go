@@ -24,7 +24,8 @@ const (
 	maxListed = 10
 )
 
-// sessionReporter reports session events of a shell, above the input line.
+// sessionReporter reports session events of a shell, above the input line. Sessions other than the one in the
+// prompt are reported only if they lose ephemeral znodes.
 type sessionReporter struct {
 	out         io.Writer
 	label       string // begins each line
@@ -32,9 +33,10 @@ type sessionReporter struct {
 	ctx         context.Context
 	cancel      context.CancelFunc
 
-	mu  sync.Mutex
-	ran chan struct{} // closed when a line has run, which may have made ephemeral znodes
-	wg  sync.WaitGroup
+	mu      sync.Mutex
+	ran     chan struct{} // closed when a line has run, which may have made ephemeral znodes
+	current *ops.Conn     // the session that the prompt describes, or nil
+	wg      sync.WaitGroup
 }
 
 func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *sessionReporter {
@@ -46,12 +48,19 @@ func newSessionReporter(out io.Writer, colour bool, onReconnect func()) *session
 	return n
 }
 
-// lineRan triggers a new lookup of the sessions' ephemeral znodes.
-func (n *sessionReporter) lineRan() {
+// lineRan sets the current session, and triggers a new lookup of the sessions' ephemeral znodes.
+func (n *sessionReporter) lineRan(current *ops.Conn) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.current = current
 	close(n.ran)
 	n.ran = make(chan struct{})
+}
+
+func (n *sessionReporter) isCurrent(conn *ops.Conn) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.current == conn
 }
 
 func (n *sessionReporter) nextRun() <-chan struct{} {
@@ -72,11 +81,15 @@ func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
-	n.wg.Go(func() { n.follow(c, conn) }) // exits when the session is lost or the reporter is closed
+	if a.Line.Ensemble.Count() == 0 { // do not wait for the next prompt, since the command may run for long
+		n.lineRan(conn)
+	}
+	ensemble := a.Line.Target.Label()
+	n.wg.Go(func() { n.follow(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
 }
 
 // follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
-func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
+func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn, ensemble string) {
 	var ephemerals []string
 	reportedReason := "" // why no server is connected
 	for {
@@ -85,10 +98,14 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 		switch {
 		case conn.Err() != nil:
 			if errors.Is(conn.Err(), ops.ErrSessionExpired) {
-				n.print("the session was lost" + describeLost(ephemerals) + "; the next command starts a new one")
-				n.onReconnect()
+				n.reportExpiry(conn, ensemble, ephemerals)
 			}
 			return
+		case !n.isCurrent(conn):
+			reportedReason = ""
+			if conn.Connected() {
+				ephemerals = n.ephemerals(conn, ephemerals)
+			}
 		case conn.Connected():
 			if reportedReason != "" {
 				n.print("connected to " + conn.Server())
@@ -97,7 +114,7 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 			}
 			ephemerals = n.ephemerals(conn, ephemerals)
 		default:
-			if why := n.whyNoQuorum(c); why != "" && why != reportedReason && !conn.Connected() {
+			if why := n.whyNoQuorum(c); why != "" && why != reportedReason && !conn.Connected() && n.isCurrent(conn) {
 				n.print(why)
 				reportedReason = why
 			}
@@ -110,6 +127,15 @@ func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn) {
 		case <-n.ctx.Done():
 			return
 		}
+	}
+}
+
+func (n *sessionReporter) reportExpiry(conn *ops.Conn, ensemble string, ephemerals []string) {
+	if n.isCurrent(conn) {
+		n.print("the session was lost" + describeLost(ephemerals) + "; the next command starts a new one")
+		n.onReconnect()
+	} else if len(ephemerals) > 0 {
+		n.print("a session with " + ensemble + " was lost" + describeLost(ephemerals))
 	}
 }
 

@@ -23,7 +23,10 @@ func newUse(a *cli.App) *cobra.Command {
 		Short: "Switch to another context, local cluster or server",
 		Long: `Switch this shell to a context, a local cluster or servers, at their root.
 
-"-" goes back. Other shells and commands are not affected; 'context use' chooses for them.`,
+"-" goes back. Other shells and commands are not affected; 'context use' chooses for them.
+
+At the prompt, the servers of a context that this shell has used keep its identity, and stay
+read-only or protected. A script loses these safeguards and gets a warning.`,
 		Example: `  use prod
   use zk1:2181/app`,
 		GroupID:           cli.GroupShell,

@@ -3,6 +3,7 @@ package target
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/localcluster"
@@ -16,14 +17,23 @@ type Kept struct {
 	Demo     bool            // the ensemble is the demo's initial ensemble
 	former   string          // cluster to mention in the error if nothing is selected any more
 	context  *config.Context // the definition of Ensemble.Context
+
+	usedContexts []*Target // the contexts that the shell has selected, oldest first
+	origin       *Target   // see Resolver.KeepAsMember
 }
 
 // Keep returns the snapshot that a shell needs to continue using e.
 func (r *Resolver) Keep(e Ensemble) *Kept {
 	kept := &Kept{}
+	if r.Kept != nil {
+		kept.usedContexts = slices.Clip(r.Kept.usedContexts)
+	}
 	if e.Context != "" {
 		if c, err := r.dirs().Context(e.Context); err == nil {
 			kept.context = &c
+			if t, err := contextTarget(e.Context, c); err == nil {
+				kept.usedContexts = append(kept.usedContexts, t)
+			}
 		} else {
 			e, _ = r.NamedEnsemble(e.Context) // the next command reports an error
 		}

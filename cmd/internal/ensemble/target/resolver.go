@@ -118,7 +118,11 @@ func (r *Resolver) find(ctx context.Context, c Ensemble) (*Target, error) {
 		if err != nil {
 			return nil, &failure.Failure{Op: "--servers", Path: c.Servers, Err: &failure.UsageError{Reason: err.Error()}}
 		}
-		return &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}, nil
+		t := &Target{Servers: servers, Chroot: chroot, rawServers: c.Servers}
+		if origin := r.Origin(c); origin != nil {
+			t.inherit(origin)
+		}
+		return t, nil
 	case c.Cluster != "":
 		return findCluster(ctx, c.Cluster)
 	}

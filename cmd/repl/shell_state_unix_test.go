@@ -1,0 +1,57 @@
+//go:build linux || darwin
+
+package repl_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+)
+
+func TestServersOfAContextKeepItsSafeguardsAndIdentity(t *testing.T) {
+	t.Parallel()
+	servers, home := clustertest.Start(t, 3), t.TempDir()
+	members, secret := strings.Split(servers, ","), filepath.Join(home, "secret")
+	cmdtest.WriteFile(t, secret, "alice:password")
+	w := shellIn(t, home, "-z", servers, "shell")
+	w.Send(fmt.Sprintf("context add prod -z %s,%s --read-only --auth digest:@%s; use prod\r", members[0], members[1], secret))
+	w.Shows("(read-only) prod />")
+	w.Send("connect " + members[0] + "; use " + members[1] + "; whoami; create /refused\r")
+	w.Shows("alice")
+	w.Shows("(read-only) " + members[1] + " />")
+	w.Send("use " + members[2] + "; create /allowed\r") // the context does not list this server
+	w.Shows("\n/allowed\n" + members[2] + " />")
+	w.Send("context add careful -z " + servers + " --protected; use careful; connect " + members[0] + "; create /refused\r")
+	w.Shows("the protected " + members[0])
+	if _, exists, err := clustertest.Dial(t, members[2]).Exists(t.Context(), "/refused"); exists || err != nil {
+		t.Errorf("/refused exists: %v, %v", exists, err)
+	}
+}
+
+func TestPromptDescribesTheCurrentEnsemble(t *testing.T) {
+	t.Parallel()
+	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.First(clustertest.Start(t, 1))
+	w := shellOn(t, other.Servers())
+	w.Send("ls /\r")
+	w.Shows("zookeeper/\n")
+	other.Kill("all")
+	w.Shows("(not connected)")
+	w.Send("use " + current + "; create /here\r")
+	w.Shows("\n/here\n" + current + " />")
+	w.Send("clear; use -; pwd\r")
+	w.Hides("/here")
+	w.Shows("(not connected)")
+}
+
+func TestCancelledLineIsMarked(t *testing.T) {
+	t.Parallel()
+	w := shellOn(t, clustertest.Start(t, 1))
+	w.Send("rm /config\x01\x03") // the cursor is not at the end
+	w.Shows("> rm /config^C\n")
+	w.Send("pwd\r")
+	w.Shows("> pwd\n/\n")
+}
