@@ -110,6 +110,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	a.Line = line{began: time.Now(), departure: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
 	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike a clone, it is never nil
 	a.auth = slices.Clone(a.auth)
+	defer a.Shell.trace.save()()
 	defer func() {
 		if r := recover(); r != nil {
 			stack := debug.Stack()

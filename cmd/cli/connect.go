@@ -28,6 +28,10 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 		return nil, err
 	}
 	key := t.Key()
+	if chosen, err := a.ChosenEnsemble(); err == nil {
+		a.Shell.recordSessionKey(chosen, key)
+	}
+	a.Shell.trace.redirect(a.Err, a.trace)
 	if conn := a.Shell.conn(key); conn != nil {
 		if !isSessionLost(conn) {
 			return conn, nil
@@ -38,7 +42,11 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
 	}
-	conn, err := a.dial(ctx, 0, nil)
+	conn, err := a.dial(ctx, 0, func(c *ops.Config) {
+		if a.Shell.InShell {
+			c.Trace = &a.Shell.trace
+		}
+	})
 	if err == nil && a.Shell.Opened != nil {
 		a.Shell.Opened(a, conn)
 	}
