@@ -112,7 +112,7 @@ func (m *menu) draw(areaWidth, height, indent int, colour bool) []string {
 	indent = max(0, min(indent, areaWidth-m.columns*m.cellWidth()))
 	rows := make([]string, min(m.rows, end-first))
 	for row := range rows {
-		rows[row] = strings.Repeat(" ", indent)
+		rows[row] = strings.Repeat(" ", indent) + normalText
 		for i := first + row; i < end; i += m.rows {
 			rows[row] += m.cell(i, m.labels[first:end], colour)
 		}

@@ -32,7 +32,7 @@ var script = []step{
 	{"demo /> ", "get --field .db /shop/config\r"},
 	{"5432", "status\r"},
 	{"/shop/web", "get /shop/"},
-	{`/shop/web +0 B, 2 children`, ""},
+	{`/shop/web +0 B, 2 children\s+1-\d+ of \d`, ""},
 }
 
 func main() {
