@@ -32,9 +32,9 @@ func newQueueDead(a *cli.App) *cobra.Command {
 		Short:      "List dead letters, and try them again",
 		Long: `List the items that workers gave up on, then retry or delete them.
 
-Each dead letter has its number of tries and the reason; JSON adds the item. Without a LETTER,
---retry and --remove take all. An unreadable letter is listed with its problem, and can only be
-deleted.`,
+Each dead letter has its number of tries and the reason. A terminal also shows the start of the item,
+and JSON has all of it. Without a LETTER, --retry and --remove take all. An unreadable letter is
+listed with its problem, and can only be deleted.`,
 		Example: `  zooctl queue dead /todo
   zooctl queue dead /todo --retry`,
 		Annotations: spec.MayWrite(spec.Znode, spec.Word.ZeroOrMore(), spec.WritesWith("retry", "remove"), spec.IfEmpty("no dead letters"), spec.CreatesNothing),
@@ -59,7 +59,7 @@ deleted.`,
 				case drop:
 					return changeLetters(ctx, a, cmd, letters, q.Forget, "deleted")
 				}
-				return a.Print(deadLetters(q, letters))
+				return a.Print(deadLetters(q, letters, a.Terminal))
 			})
 		},
 	}
@@ -87,7 +87,7 @@ func changeLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters 
 	return failed
 }
 
-func deadLetters(q *queue.Queue, letters []queue.Letter) render.View {
+func deadLetters(q *queue.Queue, letters []queue.Letter, terminal bool) render.View {
 	rows := make([]deadLetter, len(letters))
 	for i, l := range letters {
 		rows[i] = deadLetter{Name: l.Name, Letter: l, Payload: render.Bytes(q.Data(l))}
@@ -95,11 +95,12 @@ func deadLetters(q *queue.Queue, letters []queue.Letter) render.View {
 			rows[i].Problem = l.Err().Error()
 		}
 	}
-	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: []render.Column[deadLetter]{
+	input := func(l deadLetter) []byte { return q.Data(l.Letter) }
+	return render.Table[deadLetter]{Rows: render.Rows(rows), Columns: withInput(terminal, input, []render.Column[deadLetter]{
 		{Name: "letter", Cell: func(l deadLetter) any { return l.Name }},
 		{Name: "tries", Cell: func(l deadLetter) any { return l.Tries }},
 		{Name: "died", Cell: func(l deadLetter) any { return l.At }},
 		{Name: "why", Cell: func(l deadLetter) any { return l.Reason + l.Problem }},
 		{Name: "item", Wide: true, Cell: func(l deadLetter) any { return l.Entry }},
-	}}
+	})}
 }
