@@ -125,7 +125,7 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		return err
 	})
 	if most != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a reader such as head stops on purpose
-		reportStop(ctx, a, cmd, err, delivered, "item", "delivered")
+		reportStop(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // not ctx: its unanswered claims delivered nothing
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
