@@ -1,4 +1,4 @@
-"""A ZooKeeper ensemble with faults for each test: the fixture ``zookeeper``."""
+"""Real ZooKeeper ensembles with fault injection for Python tests."""
 
 from pytest_zooctl._control import ZooctlError
 from pytest_zooctl._zookeeper import Fault, ZooKeeper

@@ -1,4 +1,4 @@
-"""The dialogue with ``zooctl cluster control``."""
+"""A client for the JSON Lines protocol of ``zooctl cluster control``."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from pathlib import Path
 from typing import Any
 
 PROTOCOL = 1
-TEST_FAILED = 1  # the code of an error that is a verdict
+TEST_FAILED = 1  # this error code is raised as an AssertionError
 
 Reply = dict[str, Any]
 
 
 class ZooctlError(Exception):
-    """zooctl has refused a request, or has ended. ``code`` is one of its exit codes."""
+    """zooctl rejected a request or exited. ``code`` is a zooctl exit code."""
 
     def __init__(self, message: str, code: int = 69) -> None:
         super().__init__(message)
@@ -32,7 +32,7 @@ def _program() -> str:
 
 
 class Control:
-    """One process of zooctl. It removes its servers when its stdin ends, however this process ends."""
+    """A zooctl child process. It removes its servers when its stdin closes, even if Python is killed."""
 
     def __init__(self) -> None:
         try:
@@ -40,12 +40,12 @@ class Control:
                 [_program(), "cluster", "control"],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
-                # Ctrl-C must not reach it, so that the fixtures of the test can finish.
+                # Shield zooctl from Ctrl-C, because fixtures still need the servers during teardown.
                 start_new_session=True,
                 creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
             )
         except OSError as error:
-            raise ZooctlError(f"cannot run zooctl: {error}; ZOOCTL_BIN names another one", 126) from None
+            raise ZooctlError(f"cannot run zooctl: {error}; set ZOOCTL_BIN to its path", 126) from None
         assert self._process.stdin
         assert self._process.stdout
         self._requests, self._replies = self._process.stdin, self._process.stdout
@@ -64,12 +64,12 @@ class Control:
             os.register_at_fork(after_in_child=self._leave_to_parent)
 
     def call(self, op: str, **fields: object) -> Reply:
-        """Send a request, from any thread, and return its reply."""
+        """Send a request and return its reply. This method is thread-safe."""
         __tracebackhide__ = True
         number = next(self._ids)
         line = json.dumps({"id": number, "op": op, **fields}, default=str, allow_nan=False) + "\n"
         future = self._waiting[number] = Future()
-        with suppress(OSError, ValueError):  # the reader notices the end too
+        with suppress(OSError, ValueError):  # if zooctl exited, the reader thread fails the request
             self._requests.write(line.encode())
             self._requests.flush()
         reply = {} if self._ended else future.result()
@@ -84,7 +84,7 @@ class Control:
         raise ZooctlError(message, error["code"])
 
     def close(self) -> None:
-        """Return when the servers and their files are gone."""
+        """Stop zooctl and wait until it has removed the servers and their files."""
         with suppress(OSError):
             self._requests.close()
         self._process.wait()

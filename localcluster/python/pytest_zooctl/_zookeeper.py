@@ -1,4 +1,4 @@
-"""What a test gets from the fixture."""
+"""The objects that tests use to connect and to inject faults."""
 
 from __future__ import annotations
 
@@ -12,17 +12,17 @@ Servers = Union[int, str, list[int]]
 
 
 class Fault:
-    """A rule of the proxy. As a context manager it ends with the block."""
+    """A fault injection rule. When used as a context manager, it is removed at the end of the block."""
 
     def __init__(self, control: Control, number: int) -> None:
         self._control, self._number = control, number
 
     def wait(self, timeout: float | None = None) -> None:
-        """Return when the rule has fired. Fail the test after ``timeout`` seconds, by default 30."""
+        """Wait until the rule has fired. Fail the test after ``timeout`` seconds, by default 30."""
         self._control.call("await", fault=self._number, timeout=timeout)
 
     def remove(self) -> None:
-        """End the rule. Fail the test if it never fired."""
+        """Remove the rule. Fail the test if it never fired."""
         self._control.call("remove", fault=self._number)
 
     def __enter__(self) -> Fault:
@@ -33,11 +33,11 @@ class Fault:
 
 
 class ZooKeeper:
-    """An ensemble behind a proxy, with a chroot for one test.
+    """A ZooKeeper ensemble behind a proxy that traces requests and injects faults.
 
-    Servers are named by number, from 1, or as leader, followers, one, minority, majority or all.
-    Methods for servers return when their effect is in force, with the numbers of those that they changed,
-    and take such a list.
+    Select servers by ID, starting at 1, or as leader, followers, one, minority, majority or all.
+    Methods that act on servers wait for the change to take effect and return the IDs of the affected
+    servers. You can pass that list to another method.
     """
 
     def __init__(self, control: Control, scope: Reply) -> None:
@@ -45,16 +45,16 @@ class ZooKeeper:
         self.connect: str = scope["connect"]
         """The connection string for the code under test."""
         self.direct: str = scope["direct"]
-        """The same znodes past the proxy, without its rules."""
+        """A connection string for the same znodes that bypasses the proxy and its rules."""
         self.env: dict[str, str] = scope["env"]
-        """``ZK_HOSTS`` and the like, to add to the environment of a subprocess."""
+        """Environment variables for a subprocess, such as ``ZK_HOSTS``."""
 
     def fault(self, rule: str, *, optional: bool = False) -> Fault:
         """Add a rule such as ``lose-reply create /jobs/* once``. Unless it is optional, it must fire."""
         return Fault(self._control, self._call("fault", rule=rule, optional=optional)["fault"])
 
     def kill(self, *servers: Servers) -> list[int]:
-        """End servers as a crash would."""
+        """Kill servers to simulate a crash."""
         return self._change("kill", servers)
 
     def start(self, *servers: Servers) -> list[int]:
@@ -70,7 +70,7 @@ class ZooKeeper:
         return self._change("pause", servers)
 
     def resume(self, *servers: Servers) -> list[int]:
-        """Let paused servers continue."""
+        """Resume paused servers."""
         return self._change("resume", servers)
 
     def isolate(self, *servers: Servers) -> list[int]:
@@ -82,15 +82,19 @@ class ZooKeeper:
         return list(self._call("heal")["servers"])
 
     def expire(self, session: int | str | None = None, *, path: str | None = None) -> list[int]:
-        """Expire the session with an id, the owner of the ephemeral znode at a path, or all of the proxy."""
+        """Expire sessions and return their IDs.
+
+        Pass a session ID, or the path of an ephemeral znode to select its owner. The default is every
+        session that uses the proxy.
+        """
         return self._disturb("expire", session, path)
 
     def disconnect(self, session: int | str | None = None, *, path: str | None = None) -> list[int]:
-        """Close the connections of sessions, chosen as for ``expire``. The sessions go on."""
+        """Close the connections of sessions, selected as for ``expire``. The sessions stay valid."""
         return self._disturb("disconnect", session, path)
 
     def trace(self) -> list[dict[str, Any]]:
-        """Return what has passed the proxy, as the records of ``zooctl proxy -o json``."""
+        """Return the test's traffic through the proxy, in the format of ``zooctl proxy -o json``."""
         return list(self._call("trace")["records"])
 
     def _change(self, op: str, servers: tuple[Servers, ...]) -> list[int]:

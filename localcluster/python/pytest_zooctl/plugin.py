@@ -1,4 +1,4 @@
-"""The fixture, its marker, and the verdict on the rules of a test."""
+"""The ``zookeeper`` fixture, and the hooks that check fault rules after each test."""
 
 from __future__ import annotations
 

@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One process of 'zooctl cluster control', with one ensemble. It removes its servers when its stdin ends, however the JVM ends. */
+/** A 'zooctl cluster control' process with one ensemble. It removes its servers when its stdin closes, even if the JVM is killed. */
 final class Control {
   private static final Long PROTOCOL = 1L;
-  private static final int TEST_FAILED = 1; // the code of an error that is a verdict
+  private static final int TEST_FAILED = 1; // this error code is thrown as an AssertionError
   private static final Set<String> CLEAN_UP = Set.of("remove", "verdict", "close");
 
   private final Process process;
@@ -44,11 +44,11 @@ final class Control {
       reader.setDaemon(true);
       reader.start();
     } catch (IOException e) {
-      throw new ZooctlException("cannot run zooctl: " + e + "; ZOOCTL_BIN names another one", 126);
+      throw new ZooctlException("cannot run zooctl: " + e + "; set ZOOCTL_BIN to its path", 126);
     }
   }
 
-  /** Asks for the scope of the next test, so that the test need not wait for it. */
+  /** Opens the next test's scope in the background, so that the test does not have to wait. */
   void prepareScope() { nextScope = send("open", open); }
 
   Map<String, Object> preparedScope() {
@@ -56,7 +56,7 @@ final class Control {
     return replyTo("open", nextScope);
   }
 
-  /** Sends a request, from any thread, and returns its reply. */
+  /** Sends a request and returns its reply. This method is thread-safe. */
   Map<String, Object> call(String op, Map<String, ?> fields) { return replyTo(op, send(op, fields)); }
 
   CompletableFuture<Map<String, Object>> send(String op, Map<String, ?> fields) {
@@ -78,7 +78,7 @@ final class Control {
     Map<String, Object> reply;
     try {
       if (ended) throw new IOException();
-      reply = CLEAN_UP.contains(op) ? future.join() : future.get(); // an interrupted test cleans up too
+      reply = CLEAN_UP.contains(op) ? future.join() : future.get(); // join ignores interrupts, so cleanup always completes
     } catch (IOException | ExecutionException | CompletionException e) {
       throw new ZooctlException(op + ": zooctl has ended", 69);
     } catch (InterruptedException e) {
@@ -93,7 +93,7 @@ final class Control {
     throw new ZooctlException(message, code);
   }
 
-  /** Returns when the servers and their files are gone. */
+  /** Stops zooctl and waits until it has removed the servers and their files. */
   void close() {
     try {
       process.getOutputStream().close();

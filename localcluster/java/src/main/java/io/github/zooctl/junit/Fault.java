@@ -3,7 +3,7 @@ package io.github.zooctl.junit;
 import java.time.Duration;
 import java.util.Map;
 
-/** A rule of the proxy. It holds until it is closed, or the test ends. */
+/** A fault injection rule. It is active until it is closed or the test finishes. */
 public final class Fault implements AutoCloseable {
   private final Control control;
   private final Object id;
@@ -13,13 +13,13 @@ public final class Fault implements AutoCloseable {
     this.id = id;
   }
 
-  /** Returns when the rule has fired. Fails the test after 30 seconds. */
+  /** Waits until the rule has fired. Fails the test after 30 seconds. */
   public void await() { control.call("await", Map.of("fault", id)); }
 
-  /** Returns when the rule has fired. Fails the test after the timeout. */
+  /** Waits until the rule has fired. Fails the test after the timeout. */
   public void await(Duration timeout) { control.call("await", Map.of("fault", id, "timeout", timeout.toMillis() + "ms")); }
 
-  /** Ends the rule. Fails the test if it never fired. */
+  /** Removes the rule. Fails the test if it never fired. */
   public void remove() { control.call("remove", Map.of("fault", id)); }
 
   @Override

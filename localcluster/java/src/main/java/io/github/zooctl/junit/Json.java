@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** The JSON that zooctl writes: without spaces. A library's version could clash with the user's. */
+/** A minimal codec for zooctl's compact JSON. A JSON library could conflict with the user's dependencies. */
 final class Json {
   private final String text;
   private int at;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
-/** Finds zooctl in ZOOCTL_BIN, or unpacks it from the jar of this system into the user's cache. */
+/** Locates the zooctl executable. Unless ZOOCTL_BIN is set, it is extracted from this platform's jar into the user's cache. */
 final class Program {
   private Program() {}
 
@@ -31,7 +31,8 @@ final class Program {
         draft.toFile().setExecutable(true);
         Files.move(draft, program, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
-        if (!Files.isExecutable(program)) throw e; // else another JVM was faster, and Windows does not replace what runs
+        // Another JVM may have extracted the file first, and Windows cannot replace a running executable.
+        if (!Files.isExecutable(program)) throw e;
       } finally {
         Files.deleteIfExists(draft);
       }

@@ -14,10 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * An ensemble behind a proxy, with a chroot for one test. No other test uses the ensemble meanwhile.
+ * A ZooKeeper ensemble behind a proxy that traces requests and injects faults. Each open instance has its own ensemble.
  *
- * <p>Servers are named by number, from 1, or as leader, followers, one, minority, majority or all. Methods for
- * servers return when their effect is in force, with the numbers of those that they changed, and take such a list.
+ * <p>Select servers by ID, starting at 1, or as leader, followers, one, minority, majority or all. Methods that
+ * act on servers wait for the change to take effect and return the IDs of the affected servers. You can pass that
+ * list to another method.
  */
 public final class TestZooKeeper implements AutoCloseable {
   private static final Map<Object, Queue<Control>> IDLE = new ConcurrentHashMap<>();
@@ -39,7 +40,7 @@ public final class TestZooKeeper implements AutoCloseable {
     }
   }
 
-  /** The options of an ensemble, as {@link ZooKeeperTest} describes them. */
+  /** Configures an ensemble. See {@link ZooKeeperTest} for the options. */
   public static final class Builder {
     private final Map<String, Object> up = new HashMap<>(Map.of("size", 1));
     private final Map<String, Object> open = new HashMap<>(Map.of("ensemble", 1));
@@ -66,22 +67,22 @@ public final class TestZooKeeper implements AutoCloseable {
   /** Begins a test on one server. */
   public static TestZooKeeper start() { return builder().start(); }
 
-  /** The connection string for the code under test. */
+  /** Returns the connection string for the code under test. */
   public String connectString() { return (String) scope.get("connect"); }
 
-  /** The same znodes past the proxy, without its rules. */
+  /** Returns a connection string for the same znodes that bypasses the proxy and its rules. */
   public String directString() { return (String) scope.get("direct"); }
 
-  /** ZK_HOSTS and the like, to add to the environment of a subprocess. */
+  /** Returns environment variables for a subprocess, such as ZK_HOSTS. */
   public Map<String, String> env() { return Json.cast(scope.get("env")); }
 
   /** Adds a rule such as "lose-reply create /jobs/* once". The test fails unless it fires. */
   public Fault fault(String rule) { return new Fault(control, call("fault", Map.of("rule", rule)).get("fault")); }
 
-  /** Adds a rule that need not fire. */
+  /** Adds a rule that is not required to fire. */
   public Fault optionalFault(String rule) { return new Fault(control, call("fault", Map.of("rule", rule, "optional", true)).get("fault")); }
 
-  /** Ends servers as a crash would. */
+  /** Kills servers to simulate a crash. */
   public List<Integer> kill(Object... servers) { return change("kill", servers); }
 
   /** Starts killed servers with their data. */
@@ -93,7 +94,7 @@ public final class TestZooKeeper implements AutoCloseable {
   /** Suspends servers. Their connections stay open. */
   public List<Integer> pause(Object... servers) { return change("pause", servers); }
 
-  /** Lets paused servers continue. */
+  /** Resumes paused servers. */
   public List<Integer> resume(Object... servers) { return change("resume", servers); }
 
   /** Cuts servers off from the others. Clients still reach them. */
@@ -102,29 +103,29 @@ public final class TestZooKeeper implements AutoCloseable {
   /** Undoes pause and isolate. */
   public List<Integer> heal() { return numbers(call("heal", Map.of())); }
 
-  /** Expires all sessions of the proxy, one session, or the owner of an ephemeral znode. Returns their ids. */
+  /** Expires all sessions that use the proxy, one session, or the owner of an ephemeral znode. Returns the session IDs. */
   public List<Long> expire() { return disturb("expire", Map.of()); }
   public List<Long> expire(long session) { return disturb("expire", Map.of("session", "0x" + Long.toHexString(session))); }
   public List<Long> expire(String path) { return disturb("expire", Map.of("path", path)); }
 
-  /** Closes the connections of sessions, chosen as for expire. The sessions go on. */
+  /** Closes the connections of sessions, selected as for expire. The sessions stay valid. */
   public List<Long> disconnect() { return disturb("disconnect", Map.of()); }
   public List<Long> disconnect(long session) { return disturb("disconnect", Map.of("session", "0x" + Long.toHexString(session))); }
   public List<Long> disconnect(String path) { return disturb("disconnect", Map.of("path", path)); }
 
-  /** What has passed the proxy, as the records of 'zooctl proxy -o json'. */
+  /** Returns the test's traffic through the proxy, in the format of 'zooctl proxy -o json'. */
   public List<Map<String, Object>> trace() { return Json.cast(call("trace", Map.of()).get("records")); }
 
-  /** Ends all rules. Adds the end of the trace to a failure; if that is null, fails for a rule that never fired. */
+  /** Removes all rules and attaches a report to the failure. If failure is null, throws if a required rule never fired. */
   public void judge(Throwable failure) {
     if (!closed.get()) judge(call("verdict", Map.of()), failure);
   }
 
-  /** Removes the znodes and faults of the test, and fails for a rule that never fired. */
+  /** Removes the test's znodes and faults. Throws an AssertionError if a required rule never fired. */
   @Override
   public void close() {
     if (closed.getAndSet(true)) return;
-    boolean reusable = !scope.get("chroot").equals(""); // otherwise the znodes of the test would stay
+    boolean reusable = !scope.get("chroot").equals(""); // a test without a chroot gets a new ensemble
     Map<String, Object> verdict = null;
     try {
       var op = reusable ? "close" : "verdict";

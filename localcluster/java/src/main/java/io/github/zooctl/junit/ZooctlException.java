@@ -1,6 +1,6 @@
 package io.github.zooctl.junit;
 
-/** zooctl has refused a request, or has ended. */
+/** Thrown when zooctl rejects a request or has exited. */
 public final class ZooctlException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final int code;
@@ -10,6 +10,6 @@ public final class ZooctlException extends RuntimeException {
     this.code = code;
   }
 
-  /** One of zooctl's exit codes. */
+  /** Returns the zooctl exit code that classifies the error. */
   public int code() { return code; }
 }
