@@ -20,11 +20,15 @@ func (cfg *Config) removeChroot(r *traffic.Request, field func(*traffic.Step) *s
 	if cfg.Chroot == "" {
 		return
 	}
-	path := field(&r.Step)
-	*path = cfg.clientPath(*path)
+	strip := func(s *traffic.Step) {
+		if path := field(s); *path != "" {
+			stripped := cfg.clientPath(*path)
+			s.InChroot, *path = stripped != *path, stripped
+		}
+	}
+	strip(&r.Step)
 	for i := range r.Parts {
-		path = field(&r.Parts[i])
-		*path = cfg.clientPath(*path)
+		strip(&r.Parts[i])
 	}
 }
 

@@ -181,7 +181,7 @@ func (c *connection) End(cause error, unanswered []*call) {
 	}
 	if badFrame || noServer || (c.sawRequest && !c.sessionEnded) {
 		reason := cause.Error()
-		if time.Now().Before(c.proxy.silencedUntil(c.session.Load())) {
+		if c.proxy.silenceOf(c.session.Load()).isActive() {
 			reason += "; requests that came during the silence were not read"
 		}
 		c.reportChange(traffic.SessionChange{State: traffic.Disconnected, Reason: reason})

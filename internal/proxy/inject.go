@@ -27,9 +27,9 @@ func (c *connection) injectOnRequest(frame *relay.Request, k *call) relay.Fate {
 		return relay.Fate{Instead: &relay.Substitute{Op: wire.OpCloseSession}}
 	case fault.Silence:
 		c.deliverEarlierReplies(frame)
-		until := time.Now().Add(k.rule.Time)
-		c.link.Silence(until)
-		c.proxy.silence(c.session.Load(), until)
+		s := silence{k.effective.Context(), time.Now().Add(k.rule.Time)}
+		c.link.SilenceContext(s.ctx, s.until)
+		c.proxy.addSilence(c.session.Load(), s)
 		c.reportChange(traffic.SessionChange{State: traffic.Silenced, Reason: "for " + k.rule.Time.String()})
 		k.effective.MarkEffect()
 	case fault.Error:
@@ -48,12 +48,12 @@ func (c *connection) deliverEarlierReplies(frame *relay.Request) {
 // holdSilencedConnect blocks a connect request while a silence fault is active for its session. It reports
 // whether it had to wait.
 func (c *connection) holdSilencedConnect(k *call) bool {
-	until := c.proxy.silencedUntil(c.session.Load())
-	if !time.Now().Before(until) {
+	s := c.proxy.silenceOf(c.session.Load())
+	if !s.isActive() {
 		return false
 	}
 	c.reportLost(k)
-	c.link.Sleep(until)
+	c.link.SleepContext(s.ctx, s.until)
 	return true
 }
 
@@ -64,7 +64,7 @@ func (c *connection) injectOnReply(frame *relay.Reply, k *call) relay.Action {
 		return relay.Cut
 	case fault.Delay: // measured from the request, so that the delays of pipelined requests do not add up
 		k.effective.MarkEffect()
-		if frame.Flush(); !c.link.Sleep(k.began.Add(k.rule.Time)) {
+		if frame.Flush(); !c.link.SleepContext(k.effective.Context(), k.began.Add(k.rule.Time)) {
 			return relay.Cut
 		}
 	case fault.Error:

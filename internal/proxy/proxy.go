@@ -48,12 +48,12 @@ type Proxy struct {
 	advertised []string // indexed by server; see advertisedAddresses
 
 	mu       sync.Mutex
-	silenced map[int64]time.Time // end of the silence fault, by session ID
+	silenced map[int64]silence // by session ID
 }
 
 // Start serves each server on the listener with the same index.
 func Start(listeners []net.Listener, cfg Config) *Proxy {
-	p := &Proxy{cfg: cfg, silenced: make(map[int64]time.Time), advertised: advertisedAddresses(listeners, cfg.Chroot)}
+	p := &Proxy{cfg: cfg, silenced: make(map[int64]silence), advertised: advertisedAddresses(listeners, cfg.Chroot)}
 	for i, address := range cfg.Servers {
 		server := &upstream{address: address}
 		p.relays = append(p.relays, relay.Start(listeners[i], relay.Config[*call]{
@@ -78,17 +78,25 @@ func (p *Proxy) Close(grace time.Duration) {
 	closing.Wait()
 }
 
-// silence records a silence fault, so that it also applies when the session reconnects to any server.
-func (p *Proxy) silence(session int64, until time.Time) {
+// silence is a silence fault. It lasts until a deadline, or until the context of its rule is done.
+type silence struct {
+	ctx   context.Context
+	until time.Time
+}
+
+func (s silence) isActive() bool { return time.Now().Before(s.until) && s.ctx.Err() == nil }
+
+// addSilence records a silence fault, so that it also applies when the session reconnects to any server.
+func (p *Proxy) addSilence(session int64, s silence) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.silenced, func(_ int64, end time.Time) bool { return time.Now().After(end) })
+	maps.DeleteFunc(p.silenced, func(_ int64, old silence) bool { return !old.isActive() })
 	if session != 0 {
-		p.silenced[session] = until
+		p.silenced[session] = s
 	}
 }
 
-func (p *Proxy) silencedUntil(session int64) time.Time {
+func (p *Proxy) silenceOf(session int64) silence {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.silenced[session]

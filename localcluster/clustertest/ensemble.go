@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,11 +18,17 @@ import (
 // effect is visible, and fail the test on error. They must be called from the test's goroutine.
 //
 // Select servers by ID, starting at "1", or as "leader", "followers", "one", "minority", "majority" or "all".
+// Without an argument, a method acts on all servers.
+//
+// When the test finishes, killed, paused and isolated servers are repaired. This happens before the cleanup
+// functions that were registered before the fault, so that those can still use their clients.
 type Ensemble struct {
 	t       testing.TB
 	cluster *localcluster.Cluster
 	servers []string
 	secure  []string
+
+	needsRepair atomic.Bool
 }
 
 // Option configures the ensemble that [New] starts.
@@ -42,11 +49,17 @@ func Super(user, password string) Option {
 // TLS adds a TLS port for clients to each server; see [Ensemble.TLS].
 func TLS() Option { return func(s *localcluster.Spec) { s.TLS = true } }
 
+// Fsync makes the servers sync each write to disk, for measurements and timing-sensitive tests.
+func Fsync() Option { return func(s *localcluster.Spec) { s.Fsync = true } }
+
 // New starts an ensemble and waits until all its servers are ready. The ensemble is removed when the test
 // finishes or the test process exits, even on SIGKILL. TestMain must call [Main].
+//
+// The environment variables ZOOCTL_TEST_SIZE, ZOOCTL_TEST_TICK, ZOOCTL_TEST_ENGINE and ZOOCTL_TEST_FSYNC set
+// defaults for the whole run. Options override them.
 func New(t testing.TB, opts ...Option) *Ensemble {
 	t.Helper()
-	s := spec(1)
+	s := specFromEnv(t)
 	for _, opt := range opts {
 		opt(&s)
 	}
@@ -67,6 +80,12 @@ func New(t testing.TB, opts ...Option) *Ensemble {
 		}
 	})
 	return &Ensemble{t: t, cluster: cluster, servers: status.Servers, secure: status.Secure}
+}
+
+// For returns a view of the ensemble for a subtest. Its methods fail t. When t finishes, the sessions and
+// proxies opened through the view are closed, and if it injected a server fault, all servers are repaired.
+func (e *Ensemble) For(t testing.TB) *Ensemble {
+	return &Ensemble{t: t, cluster: e.cluster, servers: e.servers, secure: e.secure}
 }
 
 // Servers returns the addresses of the servers as a connection string: host:port,host:port.
@@ -93,7 +112,7 @@ func (e *Ensemble) Connect(timeout ...time.Duration) *ops.Conn {
 }
 
 // Kill terminates servers with SIGKILL.
-func (e *Ensemble) Kill(servers ...string) { e.t.Helper(); e.do(e.cluster.Kill, servers) }
+func (e *Ensemble) Kill(servers ...string) { e.t.Helper(); e.inject(e.cluster.Kill, servers) }
 
 // Start starts stopped servers with their data.
 func (e *Ensemble) Start(servers ...string) { e.t.Helper(); e.do(e.cluster.Start, servers) }
@@ -105,12 +124,12 @@ func (e *Ensemble) Restart(servers ...string) { e.t.Helper(); e.do(e.cluster.Res
 func (e *Ensemble) Resume(servers ...string) { e.t.Helper(); e.do(e.cluster.Resume, servers) }
 
 // Pause suspends servers with SIGSTOP. Resume and Heal undo it.
-func (e *Ensemble) Pause(servers ...string) { e.t.Helper(); e.do(e.cluster.Pause, servers) }
+func (e *Ensemble) Pause(servers ...string) { e.t.Helper(); e.inject(e.cluster.Pause, servers) }
 
 // Isolate cuts the links of servers to all others. Clients still reach them.
 func (e *Ensemble) Isolate(servers ...string) {
 	e.t.Helper()
-	e.do(func(ctx context.Context, servers []string) (localcluster.Status, error) {
+	e.inject(func(ctx context.Context, servers []string) (localcluster.Status, error) {
 		return e.cluster.Isolate(ctx, servers, localcluster.CutOptions{})
 	}, servers)
 }
@@ -137,10 +156,26 @@ func (e *Ensemble) Disconnect(sessionID int64) {
 	}, nil)
 }
 
+// inject applies a server fault and schedules its repair.
+func (e *Ensemble) inject(act func(context.Context, []string) (localcluster.Status, error), servers []string) {
+	e.t.Helper()
+	e.needsRepair.Store(true)
+	e.t.Cleanup(func() {
+		if e.needsRepair.Swap(false) {
+			e.Heal()
+			e.Start()
+		}
+	})
+	e.do(act, servers)
+}
+
 func (e *Ensemble) do(act func(context.Context, []string) (localcluster.Status, error), servers []string) {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)
 	defer cancel()
+	if servers == nil {
+		servers = []string{"all"}
+	}
 	if _, err := act(ctx, servers); err != nil {
 		e.t.Fatal(err)
 	}

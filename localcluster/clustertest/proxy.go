@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"context"
 	"errors"
 	"os"
 	"strings"
@@ -40,6 +41,23 @@ func (e *Ensemble) Proxy() *Proxy {
 		}
 	})
 	return &Proxy{t, p}
+}
+
+// For returns a view of the proxy for a subtest. Rules added through the view are checked and removed when t
+// finishes, and they fail only t. Its trace starts at this call. Sessions and znodes are kept.
+//
+// A rule applies to all clients of the proxy, so parallel subtests each need their own proxy; see
+// [Ensemble.For].
+func (p *Proxy) For(t testing.TB) *Proxy {
+	t.Helper()
+	view := p.proxy.Subtest()
+	t.Cleanup(func() {
+		t.Helper()
+		if t.Failed() {
+			t.Log(view.Report())
+		}
+	})
+	return &Proxy{t, view}
 }
 
 // Servers returns the connection string of the proxy: host:port,host:port.
@@ -83,8 +101,10 @@ type Fault struct {
 	rule *fixture.Rule
 }
 
-// Fault adds a rule in the syntax of zooctl's proxy, such as "lose-reply create /jobs/* once". The rule is
+// Fault adds a rule in the syntax of zooctl's proxy, such as "lose-reply create /jobs/* at 1". The rule is
 // active until [Fault.Remove] or the end of the test, and fails the test if it has not fired by then.
+// Cleanup functions cannot fire a rule that the test function added, and its delays and silences stop before
+// they run.
 func (p *Proxy) Fault(rule string) *Fault {
 	p.t.Helper()
 	return p.add(rule, false)
@@ -98,12 +118,17 @@ func (p *Proxy) OptionalFault(rule string) *Fault {
 
 func (p *Proxy) add(text string, optional bool) *Fault {
 	p.t.Helper()
-	rule, err := p.proxy.Add(text, optional)
+	ctx := p.t.Context()  // cancelled just before the cleanup functions run
+	if ctx.Err() != nil { // a cleanup function is adding the rule
+		ctx = context.WithoutCancel(ctx)
+	}
+	rule, err := p.proxy.Add(ctx, text, optional)
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		p.t.Fatalf("the rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
-	p.t.Cleanup(func() { // runs before the cleanup of earlier clients, whose requests could fire the rule
+	p.t.Cleanup(func() {
 		p.t.Helper()
+		rule.Cancel()
 		if err := rule.Remove(); err != nil && !p.t.Skipped() {
 			p.t.Error(err)
 		}

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"context"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -11,6 +12,9 @@ import (
 
 // maxRecentFaults is the number of recent faults that a report lists.
 const maxRecentFaults = 60
+
+// maxFaultsPerRule is the number of recent faults that [Injector.Faults] returns.
+const maxFaultsPerRule = 10
 
 // Injector applies rules to the requests of all connections.
 type Injector struct {
@@ -27,11 +31,13 @@ type Injector struct {
 type Active struct {
 	Rule *Rule
 
+	ctx        context.Context
 	effect     chan struct{}
 	markEffect func()
 
 	// The following fields are guarded by Injector.mu.
 	tally   Tally
+	recent  []Fault
 	removed bool
 	random  *rand.Rand // one generator per rule, so that the nth match has the same outcome in every run
 }
@@ -41,6 +47,9 @@ func (a *Active) Effect() <-chan struct{} { return a.effect }
 
 // MarkEffect closes [Active.Effect].
 func (a *Active) MarkEffect() { a.markEffect() }
+
+// Context returns the context that the rule was added with.
+func (a *Active) Context() context.Context { return a.ctx }
 
 // Fault records one firing of a rule.
 type Fault struct {
@@ -62,10 +71,14 @@ func NewInjector(rules []*Rule, seed uint64) *Injector {
 }
 
 // Add appends a rule. It applies immediately, including to open connections.
-func (in *Injector) Add(r *Rule) *Active {
+func (in *Injector) Add(r *Rule) *Active { return in.AddContext(context.Background(), r) }
+
+// AddContext is like [Injector.Add]. When ctx is done, the rule stops matching, and its delays and silences
+// are cut short.
+func (in *Injector) AddContext(ctx context.Context, r *Rule) *Active {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	a := &Active{Rule: r, tally: Tally{Rule: r}, effect: make(chan struct{}), random: rand.New(rand.NewPCG(in.seed, in.added))}
+	a := &Active{Rule: r, ctx: ctx, tally: Tally{Rule: r}, effect: make(chan struct{}), random: rand.New(rand.NewPCG(in.seed, in.added))}
 	a.markEffect = sync.OnceFunc(func() { close(a.effect) })
 	in.added++
 	in.rules = append(slices.Clip(in.rules), a)
@@ -86,6 +99,13 @@ func (in *Injector) Tally(a *Active) Tally {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return a.tally
+}
+
+// Faults returns the rule's most recent faults, oldest first.
+func (in *Injector) Faults(a *Active) []Fault {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return slices.Clone(a.recent)
 }
 
 // Choice is the injector's decision about an incoming request.
@@ -136,7 +156,7 @@ func (in *Injector) countTaken(rules []*Active, request *traffic.Request) {
 func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, step *traffic.Step) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if a.removed {
+	if a.removed || a.ctx.Err() != nil {
 		return false
 	}
 	r, t := a.Rule, &a.tally
@@ -177,6 +197,7 @@ func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 // fire records that a rule fired. The caller must hold in.mu.
 func (in *Injector) fire(m match) {
 	m.active.tally.Fired++
+	m.active.recent = append(m.active.recent[max(0, len(m.active.recent)+1-maxFaultsPerRule):], m.fault)
 	in.total++
 	in.recent = append(in.recent[max(0, len(in.recent)+1-maxRecentFaults):], m.fault)
 }

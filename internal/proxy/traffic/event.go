@@ -31,6 +31,8 @@ type Step struct {
 	Mode    string // create mode, addWatch mode or auth scheme
 	Version *int32 // expected version of a write; nil means any
 
+	InChroot bool // the proxy stripped its chroot from Created or, if that is empty, from Path
+
 	Created string // path of the created znode
 	Count   *int   // number of children or znodes in a result, or of watches in a setWatches
 	Digest  uint64 // hash of a read's result; equal results have equal digests

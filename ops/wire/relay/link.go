@@ -47,9 +47,15 @@ type Link struct {
 	cancelClient context.CancelFunc
 
 	server      atomic.Pointer[net.Conn]
-	silentUntil atomic.Pointer[time.Time]
+	silence     atomic.Pointer[silence]
 	undelivered atomic.Int64  // requests whose replies have not been sent to the client
 	delivered   chan struct{} // signalled when undelivered reaches 0
+}
+
+// silence lasts until a deadline, or until its context is done.
+type silence struct {
+	ctx   context.Context
+	until time.Time
 }
 
 func newLink(client net.Conn) *Link {
@@ -64,16 +70,30 @@ func (l *Link) Client() string { return l.client.RemoteAddr().String() }
 
 // Silence holds back all traffic in both directions, including a connection close, until the given time. If
 // it is called from [Handler.Request], it also holds back that request.
-func (l *Link) Silence(until time.Time) { l.silentUntil.Store(&until) }
+func (l *Link) Silence(until time.Time) { l.SilenceContext(context.Background(), until) }
+
+// SilenceContext is like [Link.Silence], but traffic resumes early when ctx is done.
+func (l *Link) SilenceContext(ctx context.Context, until time.Time) {
+	l.silence.Store(&silence{ctx, until})
+}
 
 // Sleep waits until the given time and returns true. It returns false early if the client disconnects or the
 // link is closed.
 func (l *Link) Sleep(until time.Time) bool { return sleep(l.clientCtx, until) }
 
-func sleep(ctx context.Context, until time.Time) bool {
+// SleepContext is like [Link.Sleep], but also returns true as soon as ctx is done.
+func (l *Link) SleepContext(ctx context.Context, until time.Time) bool {
+	return sleepOrWake(l.clientCtx, until, ctx.Done())
+}
+
+func sleep(ctx context.Context, until time.Time) bool { return sleepOrWake(ctx, until, nil) }
+
+func sleepOrWake(ctx context.Context, until time.Time, wake <-chan struct{}) bool {
 	timer := time.NewTimer(time.Until(until))
 	defer timer.Stop()
 	select {
+	case <-wake:
+		return true
 	case <-timer.C:
 		return true
 	case <-ctx.Done():
@@ -105,9 +125,9 @@ func (l *Link) countDelivered(replies int64) {
 
 // awaitEndOfSilence blocks while the link is silenced. It calls flush before blocking.
 func (l *Link) awaitEndOfSilence(flush func() error) {
-	if until := l.silentUntil.Load(); until != nil && time.Now().Before(*until) {
+	if s := l.silence.Load(); s != nil && s.ctx.Err() == nil && time.Now().Before(s.until) {
 		_ = flush() // the writer keeps the error for the next frame
-		sleep(l.ctx, *until)
+		sleepOrWake(l.ctx, s.until, s.ctx.Done())
 	}
 }
 

@@ -33,7 +33,7 @@ func (d *controller) up(ctx context.Context, r *request) (fields, error) {
 	if err != nil {
 		return nil, err
 	}
-	wanted := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick}
+	wanted := localcluster.Spec{Size: 1, Engine: r.Engine, Tick: tick, Fsync: r.Fsync}
 	if r.Size != nil {
 		wanted.Size = *r.Size
 	}

@@ -14,17 +14,19 @@ import (
 )
 
 // Synopsis lists the operations with their fields, for help.
-const Synopsis = `  up [size] [tick] [engine] [seed]    start an ensemble
-  open ensemble [chroot]              begin a test: a scope
-  fault scope rule [optional]         add a rule of the proxy
-  await fault [timeout]               wait until it has fired
-  remove fault [optional]             end it
+const Synopsis = `  up [size] [tick] [engine] [seed] [fsync]    start an ensemble
+  open ensemble [chroot]              open a scope for one or more tests
+  begin scope [restore]               start a test in the scope
+  fault scope rule [optional]         add a fault rule
+  await fault [timeout]               wait until the rule has fired
+  remove fault [optional]             remove the rule
   kill, start, restart, pause, resume, isolate: scope servers
   heal scope                          undo pause and isolate
   expire, disconnect: scope [session | path]
-  trace scope [after]                 what has passed the proxy
-  verdict scope                       end all rules, and name those that never fired
-  close scope                         the same, and clean up
+  trace scope [after]                 list the traffic through the proxy
+  verdict scope                       remove all rules, and list those that never fired
+  finish scope                        like verdict, and undo all faults
+  close scope                         like finish, and remove the sessions and the chroot
   down ensemble                       remove the ensemble`
 
 type operation struct {
@@ -33,7 +35,7 @@ type operation struct {
 }
 
 var operations = map[string]operation{
-	"up":         {"", "size tick engine seed", (*controller).up},
+	"up":         {"", "size tick engine seed fsync", (*controller).up},
 	"down":       {"ensemble", "", (*controller).down},
 	"open":       {"ensemble", "chroot", (*controller).open},
 	"fault":      {"scope rule", "optional", (*controller).addRule},
@@ -50,6 +52,8 @@ var operations = map[string]operation{
 	"disconnect": {"scope", "session path", (*controller).injectSessionFault},
 	"trace":      {"scope", "after", (*controller).trace},
 	"verdict":    {"scope", "", (*controller).verdict},
+	"begin":      {"scope", "restore", (*controller).beginTest},
+	"finish":     {"scope", "", (*controller).finishTest},
 	"close":      {"scope", "", (*controller).closeScope},
 }
 
@@ -66,6 +70,8 @@ type request struct {
 	Tick     stringOrNumber   `json:"tick"`
 	Engine   string           `json:"engine"`
 	Seed     *string          `json:"seed"`
+	Fsync    bool             `json:"fsync"`
+	Restore  bool             `json:"restore"`
 	Chroot   *bool            `json:"chroot"`
 	Rule     string           `json:"rule"`
 	Optional bool             `json:"optional"`
@@ -79,7 +85,8 @@ type request struct {
 // fieldTypes describes field types for error messages. Fields that are not listed are strings.
 var fieldTypes = map[string]string{
 	"ensemble": "a whole number", "scope": "a whole number", "fault": "a whole number", "size": "a whole number", "after": "a whole number",
-	"chroot": "true or false", "optional": "true or false", "servers": `a list such as ["leader", 2]`, "session": `a string such as "0x1a2b"`,
+	"chroot": "true or false", "optional": "true or false", "fsync": "true or false", "restore": "true or false",
+	"servers": `a list such as ["leader", 2]`, "session": `a string such as "0x1a2b"`,
 }
 
 // stringOrNumber is a JSON string or number. For any other value it holds the raw JSON, which is rejected

@@ -23,12 +23,12 @@ type scopeRule struct {
 	scope *scope
 }
 
-func (d *controller) addRule(_ context.Context, r *request) (fields, error) {
+func (d *controller) addRule(ctx context.Context, r *request) (fields, error) {
 	s, err := d.scopes.get("scope", r.Scope)
 	if err != nil {
 		return nil, err
 	}
-	rule, err := s.proxy.Add(r.Rule, r.Optional)
+	rule, err := s.proxy.Add(context.WithoutCancel(ctx), r.Rule, r.Optional)
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
 		return nil, &replyError{Code: exit.Usage, Message: fmt.Sprintf("the rule %q: %s", r.Rule, bad.Reason), Hint: "for example: " + bad.Example}
 	}

@@ -21,14 +21,16 @@ const maxHistory = 20
 // errClosed is the reply to await requests that are still pending when their scope is closed.
 var errClosed = &replyError{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
 
-// scope is one test's view of an ensemble: a chroot, a proxy and the injected faults.
+// scope is a view of an ensemble for one test at a time: a chroot, a proxy and the injected faults.
 type scope struct {
 	id       int64
 	ensemble *ensemble
 	chroot   string // empty if there is no chroot
 	proxy    *fixture.Proxy
-	faults   []int64  // IDs of the scope's rules
-	history  []string // server and session faults, for the report
+	faults   []int64                   // IDs of the scope's rules
+	history  []string                  // server and session faults, for the report
+	baseline baseline                  // nil unless writes outside the chroot are to be reverted
+	repaired []localcluster.NodeStatus // the servers before the last repair; see takeRepaired
 
 	waitCtx     context.Context
 	cancelWaits context.CancelCauseFunc
@@ -131,7 +133,12 @@ func (d *controller) closeScope(ctx context.Context, r *request) (fields, error)
 	}
 	verdict := s.verdict()
 	d.dropScope(s)
-	if err := s.cleanUp(ctx); err != nil {
+	err = s.cleanUp(ctx)
+	// Another open scope may depend on the data outside the chroot.
+	if writes := s.proxy.Writes(); err == nil && len(writes) > 0 && len(d.scopesOn(s.ensemble)) == 0 {
+		err = s.ensemble.asAdmin(ctx, func(conn *ops.Conn) error { return s.baseline.restore(ctx, conn, writes) })
+	}
+	if err != nil {
 		return nil, fmt.Errorf("cannot clean up after the test: %w", err)
 	}
 	return verdict, nil
@@ -151,11 +158,9 @@ func (d *controller) dropScope(s *scope) {
 // deletes its chroot.
 func (s *scope) cleanUp(ctx context.Context) error {
 	e := s.ensemble
-	if e.faultOwner == s {
+	if err := s.repairServers(ctx); err != nil {
 		e.faultOwner = nil
-		if err := e.repair(ctx); err != nil {
-			return err
-		}
+		return err
 	}
 	for _, session := range s.proxy.Sessions() {
 		_, err := e.cluster.Expire(ctx, session)

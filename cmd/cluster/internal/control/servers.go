@@ -3,6 +3,8 @@ package control
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
@@ -54,7 +56,7 @@ func (d *controller) changeServers(ctx context.Context, r *request) (fields, err
 	}
 	if change.isFault {
 		e.closeAdmin()
-		e.faultOwner = s
+		e.faultOwner, s.repaired = s, nil
 	}
 	after, err := change.apply(e.cluster, ctx, selectors)
 	if err != nil {
@@ -64,6 +66,7 @@ func (d *controller) changeServers(ctx context.Context, r *request) (fields, err
 	if change.isFault && len(hit) == 0 {
 		return nil, &replyError{Code: exit.NotFound, Message: fmt.Sprintf("%s has changed no server; the ensemble has %d", line, len(e.servers))}
 	}
+	hit = append(hit, s.takeRepaired(r.Op, selectors)...)
 	s.addToHistory("%s: servers %v", line, hit)
 	return fields{"servers": hit}, nil
 }
@@ -87,12 +90,39 @@ func changedServers(before, after []localcluster.NodeStatus) []int {
 	return changed
 }
 
-// repair undoes all server faults.
-func (e *ensemble) repair(ctx context.Context) error {
+// repairServers undoes the scope's server faults.
+func (s *scope) repairServers(ctx context.Context) error {
+	e := s.ensemble
+	if e.faultOwner != s {
+		return nil
+	}
 	e.closeAdmin()
+	before, err := e.cluster.Status(ctx)
+	if err != nil {
+		return err
+	}
 	if _, err := e.cluster.Heal(ctx); err != nil {
 		return err
 	}
-	_, err := e.cluster.Start(ctx, []string{"all"})
-	return err
+	if _, err := e.cluster.Start(ctx, []string{"all"}); err != nil {
+		return err
+	}
+	e.faultOwner, s.repaired = nil, before.Nodes
+	return nil
+}
+
+// takeRepaired returns the servers that op would have changed if repairServers had not run first. Teardown
+// code that undoes its own faults can therefore still check the result. Each server is returned only once.
+func (s *scope) takeRepaired(op string, selectors []string) (ids []int) {
+	onlyIDs := len(selectors) > 0 && strings.Trim(strings.Join(selectors, ""), "0123456789") == ""
+	s.repaired = slices.DeleteFunc(s.repaired, func(n localcluster.NodeStatus) bool {
+		paused, isolated := n.State == "paused", len(n.CutTo) > 0 && len(n.CutTo) == len(s.ensemble.servers)-1
+		undone := map[string]bool{"start": n.State == "killed", "resume": paused, "heal": paused || isolated}[op]
+		if !undone || (onlyIDs && !slices.Contains(selectors, strconv.Itoa(n.ID))) {
+			return false
+		}
+		ids = append(ids, n.ID)
+		return true
+	})
+	return ids
 }

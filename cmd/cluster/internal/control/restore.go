@@ -1,0 +1,80 @@
+package control
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/proxy/fixture"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// baseline holds the znodes that existed before a test, by path. The proxy sees which znodes a test
+// overwrites, but not their previous values and ACLs.
+type baseline map[string]ops.Visit
+
+func (e *ensemble) readBaseline(ctx context.Context) (baseline, error) {
+	b := baseline{}
+	return b, e.asAdmin(ctx, func(conn *ops.Conn) error {
+		znodes, err := readTree(ctx, conn, ops.ScanOptions{Data: true, ACL: true})
+		clear(b)
+		for _, v := range znodes {
+			b[v.Path] = v
+		}
+		return err
+	})
+}
+
+// readTree returns all znodes, parents first.
+func readTree(ctx context.Context, conn *ops.Conn, opts ops.ScanOptions) (znodes []ops.Visit, err error) {
+	if err := conn.Sync(ctx, "/"); err != nil {
+		return nil, err
+	}
+	for v, err := range conn.Scan(ctx, "/", opts) {
+		if err := errors.Join(err, v.Err); err != nil {
+			return nil, err
+		}
+		znodes = append(znodes, v)
+	}
+	return znodes, nil
+}
+
+// restore reverts the given writes and leaves all other data alone. It is idempotent.
+func (b baseline) restore(ctx context.Context, conn *ops.Conn, writes fixture.Writes) error {
+	znodes, err := readTree(ctx, conn, ops.ScanOptions{Stat: true})
+	if err != nil {
+		return err
+	}
+	for _, v := range slices.Backward(znodes) {
+		if err := b.restoreZnode(ctx, conn, &v, writes.To(v.Path)); err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b baseline) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit, w fixture.Write) error {
+	old, existed := b[v.Path]
+	if !existed {
+		old.ACL = wire.WorldACL()
+	}
+	isNew := !existed || old.Stat.Czxid != v.Stat.Czxid
+	// A znode that is newer than the test's last create was recreated by a client that bypassed the proxy.
+	if isNew && (w.MaybeCreated || v.Stat.Czxid <= w.CreateZxid) {
+		if err := conn.Delete(ctx, v.Path, ops.Any); !errors.Is(err, ops.ErrNotEmpty) {
+			return err
+		}
+		w.Data, w.ACL = true, true // the znode has to stay, because other clients created children in it
+	}
+	if w.Data {
+		if _, err := conn.Set(ctx, v.Path, old.Data, ops.Any); err != nil {
+			return err
+		}
+	}
+	if w.ACL {
+		_, err := conn.SetACL(ctx, v.Path, old.ACL, ops.Any)
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+package clustertest_test
+
+import (
+	"errors"
+	"regexp"
+	"testing"
+
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire/wiretest"
+)
+
+func TestFaultsOfASubtestStopBeforeItsCleanup(t *testing.T) {
+	testkind.Embedded(t, "it restarts a server")
+	ensemble := clustertest.New(t)
+	proxy := ensemble.Proxy()
+	conn := proxy.Connect()
+	rejected := func() bool {
+		_, _, err := conn.Exists(t.Context(), "/a")
+		return errors.Is(err, ops.ErrNoAuth)
+	}
+	t.Run("at N", func(t *testing.T) {
+		view := proxy.For(t)
+		view.Fault("error NoAuth exists at 2")
+		if got := [...]bool{rejected(), rejected(), rejected()}; got != [...]bool{false, true, false} || len(view.Trace()) != 3 {
+			t.Errorf("rejected %v, with the trace %v", got, view.Trace())
+		}
+	})
+	t.Run("cleanup", func(t *testing.T) {
+		view := proxy.For(t)
+		view.OptionalFault("error NoAuth exists")
+		t.Cleanup(func() {
+			if rejected() {
+				t.Error("a cleanup function fired the rule of the test")
+			}
+			if view.Fault("error NoAuth exists"); !rejected() {
+				t.Error("a cleanup function cannot add a rule")
+			}
+		})
+	})
+	if rejected() {
+		t.Error("a rule outlived its subtest")
+	}
+	t.Run("outage", func(t *testing.T) {
+		t.Cleanup(func() {
+			if _, err := wiretest.Word(ensemble.Servers(), "ruok"); err != nil {
+				t.Errorf("the server is down during cleanup: %v", err)
+			}
+		})
+		ensemble.For(t).Kill()
+	})
+}
+
+func TestOptionsOverrideTheEnvironment(t *testing.T) {
+	testkind.Embedded(t, "it reads their fsync counter")
+	t.Setenv("ZOOCTL_TEST_SIZE", "2")
+	for size, options := range map[int][]clustertest.Option{2: nil, 1: {clustertest.Size(1), clustertest.Fsync()}} {
+		ensemble := clustertest.New(t, options...)
+		ensemble.Connect()
+		metrics, err := wiretest.Word(ensemble.Addresses()[0], "mntr")
+		synced := regexp.MustCompile(`zk_cnt_fsynctime\s+[1-9]`).MatchString(metrics)
+		if err != nil || len(ensemble.Addresses()) != size || synced != (options != nil) {
+			t.Errorf("want %d servers, got %s; synced is %v: %v", size, ensemble.Servers(), synced, err)
+		}
+	}
+}
