@@ -14,6 +14,7 @@ from typing import Any
 
 PROTOCOL = 1
 TEST_FAILED = 1  # this error code is raised as an AssertionError
+USAGE = 64
 
 Reply = dict[str, Any]
 
@@ -26,7 +27,7 @@ class ZooctlError(Exception):
         self.code = code
 
 
-def _program() -> str:
+def executable() -> str:
     name = "zooctl.exe" if os.name == "nt" else "zooctl"
     return os.environ.get("ZOOCTL_BIN") or str(Path(__file__).with_name("bin") / name)
 
@@ -37,7 +38,7 @@ class Control:
     def __init__(self) -> None:
         try:
             self._process = subprocess.Popen(
-                [_program(), "cluster", "control"],
+                [executable(), "cluster", "control"],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 # Shield zooctl from Ctrl-C, because fixtures still need the servers during teardown.
@@ -59,7 +60,7 @@ class Control:
         self._reader.start()
         if hello != PROTOCOL:
             self.close()
-            raise ZooctlError(f"{_program()} does not speak version {PROTOCOL} of 'cluster control'")
+            raise ZooctlError(f"{executable()} does not speak version {PROTOCOL} of 'cluster control'")
         if hasattr(os, "register_at_fork"):
             os.register_at_fork(after_in_child=self._leave_to_parent)
 

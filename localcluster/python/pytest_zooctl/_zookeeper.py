@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Union
 
-from pytest_zooctl._control import Control, Reply
+from pytest_zooctl._control import Control, Reply, executable
 
 __tracebackhide__ = True
 
@@ -37,7 +37,7 @@ class ZooKeeper:
 
     Select servers by ID, starting at 1, or as leader, followers, one, minority, majority or all.
     Methods that act on servers wait for the change to take effect and return the IDs of the affected
-    servers. You can pass that list to another method.
+    servers. You can pass that list to another method. Without an argument, they act on all servers.
     """
 
     def __init__(self, control: Control, scope: Reply) -> None:
@@ -48,9 +48,11 @@ class ZooKeeper:
         """A connection string for the same znodes that bypasses the proxy and its rules."""
         self.env: dict[str, str] = scope["env"]
         """Environment variables for a subprocess, such as ``ZK_HOSTS``."""
+        self.executable: str = executable()
+        """The path of the zooctl executable, for tests that run it."""
 
     def fault(self, rule: str, *, optional: bool = False) -> Fault:
-        """Add a rule such as ``lose-reply create /jobs/* once``. Unless it is optional, it must fire."""
+        """Add a rule such as ``lose-reply create /jobs/* at 1``. Unless it is optional, it must fire."""
         return Fault(self._control, self._call("fault", rule=rule, optional=optional)["fault"])
 
     def kill(self, *servers: Servers) -> list[int]:
@@ -85,7 +87,7 @@ class ZooKeeper:
         """Expire sessions and return their IDs.
 
         Pass a session ID, or the path of an ephemeral znode to select its owner. The default is every
-        session that uses the proxy.
+        session that uses the proxy. A client notices the expiry only when it reconnects.
         """
         return self._disturb("expire", session, path)
 
@@ -99,7 +101,7 @@ class ZooKeeper:
 
     def _change(self, op: str, servers: tuple[Servers, ...]) -> list[int]:
         names = [name for given in servers for name in (given if isinstance(given, list) else [given])]
-        return list(self._call(op, servers=names)["servers"])
+        return list(self._call(op, servers=names if servers else ["all"])["servers"])
 
     def _disturb(self, op: str, session: int | str | None, path: str | None) -> list[int]:
         if isinstance(session, int):

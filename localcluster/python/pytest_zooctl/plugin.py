@@ -2,91 +2,147 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator
+import unittest
+from collections.abc import Generator, Iterator, Mapping
+from contextlib import ExitStack
 
 import pytest
 
-from pytest_zooctl._control import Control
+from pytest_zooctl import _options
+from pytest_zooctl._checks import Checks
+from pytest_zooctl._control import ZooctlError
+from pytest_zooctl._scope import Ensemble, Scope, shared_scopes
+from pytest_zooctl._unittest import ZooKeeperTestCase, instrument
 from pytest_zooctl._zookeeper import ZooKeeper
 
-_SCOPE = pytest.StashKey[tuple[Control, int]]()
+_CHECKS = pytest.StashKey[Checks]()
+_FINAL_REPORT = pytest.StashKey[str]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    for name, description in _options.DESCRIPTIONS.items():
+        parser.addini(f"zookeeper_{name}", description)
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
-        "markers", "zookeeper(size=1, tick='2s', engine='embedded', seed=None, chroot=True): its ensemble"
+        "markers",
+        "zookeeper(size=1, tick='2s', engine='embedded', seed=None, chroot=True, fsync=False): "
+        "configure the test's ensemble",
     )
+    settings = _options.RunSettings(root=config.rootpath)
+    for name in _options.DESCRIPTIONS:
+        try:
+            if text := str(config.getini(f"zookeeper_{name}")):
+                settings.values[name] = _options.parse(name, text, f"zookeeper_{name}")
+        except (ZooctlError, TypeError) as error:  # pytest raises TypeError for an unquoted TOML value
+            raise pytest.UsageError(str(error)) from None
+    _options.runs.append(settings)
+    config.add_cleanup(lambda: _options.runs.remove(settings))
 
 
 @pytest.fixture(scope="session")
-def _idle_ensembles() -> Iterator[dict[str, tuple[Control, int]]]:
-    idle: dict[str, tuple[Control, int]] = {}
+def _idle_ensembles() -> Iterator[dict[str, Ensemble]]:
+    idle: dict[str, Ensemble] = {}
     yield idle
-    for control, _ in idle.values():
-        control.close()
-
-
-def _start(options: dict[str, object]) -> tuple[Control, int]:
-    control = Control()
-    try:
-        return control, control.call("up", **options)["ensemble"]
-    except BaseException:
-        control.close()
-        raise
+    for ensemble in idle.values():
+        ensemble.close()
 
 
 @pytest.fixture
-def zookeeper(
-    request: pytest.FixtureRequest, _idle_ensembles: dict[str, tuple[Control, int]]
-) -> Iterator[ZooKeeper]:
-    """A ZooKeeper ensemble with faults. ``@pytest.mark.zookeeper(size=3)`` configures it."""
+def zookeeper(request: pytest.FixtureRequest, _idle_ensembles: dict[str, Ensemble]) -> Iterator[ZooKeeper]:
+    """A ZooKeeper ensemble for one test. Configure it with ``@pytest.mark.zookeeper(size=3)``.
+
+    In a class, module or session fixture, use ``pytest_zooctl.shared_zookeeper`` instead.
+    """
+    options = _options.resolve(_test_options(request))
+    chroot = options.pop("chroot", True)
+    reusable = bool(chroot)  # a test without a chroot gets a new ensemble
+    key = repr((sorted(options.items()), chroot))
+    checks = _checks(request.node)
+    ensemble = _idle_ensembles.pop(key, None) or Ensemble(options)
+    try:
+        scope = checks.own_scope = Scope(ensemble, chroot, restore=reusable)
+        yield scope.zookeeper
+        unfired = scope.check("close" if reusable else "verdict")
+        if reusable:
+            _idle_ensembles[key] = ensemble
+        request.node.stash[_FINAL_REPORT] = scope.report
+        if checks.body_started:  # another fixture added these rules during its teardown
+            _fail_for(unfired)
+    finally:
+        checks.own_scope = None
+        if key not in _idle_ensembles:
+            ensemble.close()
+
+
+def _test_options(request: pytest.FixtureRequest) -> dict[str, object]:
     options: dict[str, object] = {}
     for marker in reversed(list(request.node.iter_markers("zookeeper"))):
         if marker.args:
             pytest.fail("the marker zookeeper takes keywords only, such as size=3", pytrace=False)
         options.update(marker.kwargs)
-    key, chroot = repr(sorted(options.items())), options.pop("chroot", None)
-    control, ensemble = _idle_ensembles.pop(key) if key in _idle_ensembles else _start(options)
-    try:
-        scope = control.call("open", ensemble=ensemble, chroot=chroot)
-        request.node.stash[_SCOPE] = control, scope["scope"]
-        yield ZooKeeper(control, scope)
-        has_run = _SCOPE not in request.node.stash
-        # Without a chroot, the znodes of the test would stay for the next one.
-        unfired = control.call("close" if scope["chroot"] else "verdict", scope=scope["scope"])["unfired"]
-        if scope["chroot"]:
-            _idle_ensembles[key] = control, ensemble
-        if unfired and has_run:  # the teardown of another fixture has added these rules
-            pytest.fail("\n".join(unfired), pytrace=False)
-    finally:
-        if key not in _idle_ensembles:
-            control.close()
+    # A parameter of another type belongs to a fixture that overrides this one.
+    if isinstance(parameter := getattr(request, "param", None), Mapping):
+        options.update(parameter)
+    return options
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_setup(item: pytest.Item) -> Generator[None, None, None]:
-    """Show the trace also if another fixture fails."""
+    """Begin the test in the shared scopes. If a fixture fails, undo the faults and show the trace."""
+    checks = item.stash[_CHECKS] = Checks(attach_reports=False)
+    checks.begin()
     try:
-        yield
-    except (Exception, pytest.fail.Exception):
-        if _SCOPE in item.stash:
-            control, scope = item.stash[_SCOPE]
-            item.add_report_section("setup", "zookeeper", control.call("verdict", scope=scope)["report"])
-        raise
+        with checks:
+            yield
+    finally:
+        item.add_report_section("setup", "zookeeper", checks.report)
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, None, None]:
-    """Judge here: in the fixture's teardown, a rule that never fired would leave the test passed."""
-    unfired = []
+    """Check the rules as part of the test. A failure during teardown would leave it marked as passed."""
+    checks = _checks(item)
+    checks.body_started = True
     try:
-        yield
+        with checks, ExitStack() as patches:
+            _instrument_test_case(item, checks, patches)
+            yield
+        _fail_for(checks.finish())
     finally:
-        if _SCOPE in item.stash:
-            control, scope = item.stash[_SCOPE]
-            del item.stash[_SCOPE]
-            verdict = control.call("verdict", scope=scope)
-            item.add_report_section("call", "zookeeper", verdict["report"])
-            unfired = verdict["unfired"]
+        item.add_report_section("call", "zookeeper", checks.report)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
+    """Keep the rules and faults that teardown code added to a shared scope away from the next test."""
+    checks = Checks(attach_reports=False)
+    try:
+        with checks:
+            yield
+        _fail_for(checks.finish())
+    except BaseException:
+        for report in (checks.report, item.stash.get(_FINAL_REPORT, "")):
+            item.add_report_section("teardown", "zookeeper", report)
+        raise
+
+
+def _instrument_test_case(item: pytest.Item, checks: Checks, patches: ExitStack) -> None:
+    """Hook into a TestCase that uses ZooKeeper. pytest runs its setUp and tearDown in the call phase."""
+    case = getattr(item, "instance", None)
+    uses_zookeeper = checks.own_scope or shared_scopes or isinstance(case, ZooKeeperTestCase)
+    if uses_zookeeper and isinstance(item, pytest.Function) and isinstance(case, unittest.TestCase):
+        # pytest calls item.obj for a synchronous test, and the instance's method for an asynchronous one.
+        patches.callback(setattr, item, "obj", item.obj)
+        item.obj = checks.wrap(item.obj, verify=True)
+        patches.enter_context(instrument(case, checks))
+
+
+def _checks(item: pytest.Item) -> Checks:
+    return item.stash.setdefault(_CHECKS, Checks(attach_reports=False))
+
+
+def _fail_for(unfired: list[str]) -> None:
     if unfired:
         pytest.fail("\n".join(unfired), pytrace=False)

@@ -56,11 +56,18 @@ def test_a_session_is_named_by_its_id_or_its_znode(zookeeper, zk):
     assert zookeeper.expire("/member") == [session]
 
 
+def test_the_path_can_be_a_keyword(zookeeper, zk):
+    zk.create("/member", ephemeral=True)
+    session = zk.client_id[0]
+    assert zookeeper.expire(path="/member") == [session]
+
+
 @pytest.mark.zookeeper(size=3, chroot=False)
 def test_servers_are_named_by_what_a_fault_returns(zookeeper):
     assert "/" not in zookeeper.connect
     killed = zookeeper.kill("leader")
     assert zookeeper.start(killed) == killed
+    assert zookeeper.kill(killed) == zookeeper.start(*killed) == killed
     assert zookeeper.pause(1) == zookeeper.resume("all") == [1]
     assert zookeeper.isolate(2) == zookeeper.heal() == zookeeper.restart(2) == [2]
 

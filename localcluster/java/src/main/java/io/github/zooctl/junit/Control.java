@@ -18,20 +18,26 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Control {
   private static final Long PROTOCOL = 1L;
   private static final int TEST_FAILED = 1; // this error code is thrown as an AssertionError
-  private static final Set<String> CLEAN_UP = Set.of("remove", "verdict", "close");
+  static final int USAGE = 64;
+  private static final Set<String> CLEAN_UP = Set.of("remove", "verdict", "begin", "finish", "close");
 
+  final String executable;
   private final Process process;
   private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong scopes = new AtomicLong();
   private final Map<Object, CompletableFuture<Map<String, Object>>> waiting = new ConcurrentHashMap<>();
   private final Map<String, Object> open;
   private final CompletableFuture<Map<String, Object>> ensemble;
   private volatile CompletableFuture<Map<String, Object>> nextScope;
+  private volatile CompletableFuture<Map<String, Object>> nextBegin;
+  private volatile boolean hasLifecycle = true;
   private volatile boolean ended;
 
   Control(Map<String, Object> up, Map<String, Object> open) {
     this.open = open;
     try {
-      process = new ProcessBuilder(Program.path(), "cluster", "control").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+      executable = Program.path();
+      process = new ProcessBuilder(executable, "cluster", "control").redirectError(ProcessBuilder.Redirect.INHERIT).start();
       ensemble = send("up", up); // the servers start while this JVM loads the classes below
       prepareScope();
       var replies = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
@@ -49,12 +55,25 @@ final class Control {
   }
 
   /** Opens the next test's scope in the background, so that the test does not have to wait. */
-  void prepareScope() { nextScope = send("open", open); }
+  void prepareScope() {
+    nextScope = send("open", open);
+    nextBegin = send("begin", Map.of("scope", scopes.incrementAndGet(), "restore", open.get("chroot")));
+  }
 
   Map<String, Object> preparedScope() {
     replyTo("up", ensemble);
-    return replyTo("open", nextScope);
+    var scope = replyTo("open", nextScope);
+    try {
+      replyTo("begin", nextBegin);
+    } catch (ZooctlException e) {
+      if (e.code() != USAGE) throw e;
+      hasLifecycle = false;
+    }
+    return scope;
   }
+
+  /** Returns false if ZOOCTL_BIN is an older zooctl without the operations begin and finish. */
+  boolean hasLifecycle() { return hasLifecycle; }
 
   /** Sends a request and returns its reply. This method is thread-safe. */
   Map<String, Object> call(String op, Map<String, ?> fields) { return replyTo(op, send(op, fields)); }

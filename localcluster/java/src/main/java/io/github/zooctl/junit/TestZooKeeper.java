@@ -18,17 +18,20 @@ import java.util.stream.Stream;
  *
  * <p>Select servers by ID, starting at 1, or as leader, followers, one, minority, majority or all. Methods that
  * act on servers wait for the change to take effect and return the IDs of the affected servers. You can pass that
- * list to another method.
+ * list to another method. Without an argument they act on all servers, except for start; use {@link #startAll}.
  */
-public final class TestZooKeeper implements AutoCloseable {
+public class TestZooKeeper implements AutoCloseable {
   private static final Map<Object, Queue<Control>> IDLE = new ConcurrentHashMap<>();
 
   private final Queue<Control> idle;
   private final Control control;
   private final Map<String, Object> scope;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile Throwable reported; // the last failure that was given a report
 
-  private TestZooKeeper(Map<String, Object> up, Map<String, Object> open) {
+  TestZooKeeper(Builder builder, boolean defaultChroot) {
+    var up = Options.resolve(builder.options, defaultChroot);
+    Map<String, Object> open = Map.of("ensemble", 1, "chroot", up.remove("chroot"));
     idle = IDLE.computeIfAbsent(List.of(up, open), key -> new ConcurrentLinkedQueue<>());
     var used = idle.poll();
     control = used != null ? used : new Control(up, open);
@@ -42,30 +45,33 @@ public final class TestZooKeeper implements AutoCloseable {
 
   /** Configures an ensemble. See {@link ZooKeeperTest} for the options. */
   public static final class Builder {
-    private final Map<String, Object> up = new HashMap<>(Map.of("size", 1));
-    private final Map<String, Object> open = new HashMap<>(Map.of("ensemble", 1));
+    final Map<String, Object> options = new HashMap<>();
 
     private Builder() {}
 
-    public Builder size(int servers) { return with(up, "size", servers); }
+    public Builder size(int servers) { return with("size", servers); }
     public Builder tick(Duration tick) { return tick(tick.toMillis() + "ms"); }
-    public Builder tick(String tick) { return with(up, "tick", tick); }
-    public Builder engine(String engine) { return with(up, "engine", engine); }
-    public Builder seed(String location) { return with(up, "seed", location); }
-    public Builder chroot(boolean chroot) { return with(open, "chroot", chroot ? "" : false); }
-    public TestZooKeeper start() { return new TestZooKeeper(Map.copyOf(up), Map.copyOf(open)); }
+    public Builder tick(String tick) { return with("tick", tick); }
+    public Builder engine(String engine) { return with("engine", engine); }
+    public Builder seed(String location) { return with("seed", location); }
+    public Builder chroot(boolean chroot) { return with("chroot", chroot); }
+    public Builder fsync(boolean fsync) { return with("fsync", fsync); }
+    public TestZooKeeper start() { return new TestZooKeeper(this, true); }
 
-    private Builder with(Map<String, Object> request, String field, Object value) {
-      if (value.equals("")) request.remove(field);
-      else request.put(field, value);
+    private Builder with(String name, Object value) {
+      if (value.equals("")) options.remove(name);
+      else options.put(name, value);
       return this;
     }
   }
 
   public static Builder builder() { return new Builder(); }
 
-  /** Begins a test on one server. */
-  public static TestZooKeeper start() { return builder().start(); }
+  /** Returns an ensemble with the default options for one test. To share one between tests, see {@link SharedZooKeeper}. */
+  public static TestZooKeeper create() { return builder().start(); }
+
+  /** An alias of {@link #create}. It does not start killed servers; use {@link #startAll} for that. */
+  public static TestZooKeeper start() { return create(); }
 
   /** Returns the connection string for the code under test. */
   public String connectString() { return (String) scope.get("connect"); }
@@ -76,7 +82,10 @@ public final class TestZooKeeper implements AutoCloseable {
   /** Returns environment variables for a subprocess, such as ZK_HOSTS. */
   public Map<String, String> env() { return Json.cast(scope.get("env")); }
 
-  /** Adds a rule such as "lose-reply create /jobs/* once". The test fails unless it fires. */
+  /** Returns the path of the zooctl executable, for tests that run it. */
+  public String executable() { return control.executable; }
+
+  /** Adds a rule such as "lose-reply create /jobs/* at 1". The test fails unless it fires. */
   public Fault fault(String rule) { return new Fault(control, call("fault", Map.of("rule", rule)).get("fault")); }
 
   /** Adds a rule that is not required to fire. */
@@ -87,6 +96,9 @@ public final class TestZooKeeper implements AutoCloseable {
 
   /** Starts killed servers with their data. */
   public List<Integer> start(Object server, Object... more) { return change("start", server, List.of(more)); }
+
+  /** Starts all killed servers with their data. */
+  public List<Integer> startAll() { return change("start"); }
 
   /** Restarts servers one after the other. */
   public List<Integer> restart(Object... servers) { return change("restart", servers); }
@@ -116,6 +128,16 @@ public final class TestZooKeeper implements AutoCloseable {
   /** Returns the test's traffic through the proxy, in the format of 'zooctl proxy -o json'. */
   public List<Map<String, Object>> trace() { return Json.cast(call("trace", Map.of()).get("records")); }
 
+  /** Starts a new trace and report. Outside JUnit 5, call it before each test that shares this instance. */
+  public void beginTest() {
+    if (!closed.get() && control.hasLifecycle()) call("begin", Map.of());
+  }
+
+  /** Like {@link #judge}, but also undoes all faults. Outside JUnit 5, call it between a test and its teardown. */
+  public void finishTest(Throwable failure) {
+    if (!closed.get()) judge(call(control.hasLifecycle() ? "finish" : "verdict", Map.of()), failure);
+  }
+
   /** Removes all rules and attaches a report to the failure. If failure is null, throws if a required rule never fired. */
   public void judge(Throwable failure) {
     if (!closed.get()) judge(call("verdict", Map.of()), failure);
@@ -139,20 +161,24 @@ public final class TestZooKeeper implements AutoCloseable {
     judge(verdict, null);
   }
 
-  private static void judge(Map<String, Object> verdict, Throwable failure) {
+  private void judge(Map<String, Object> verdict, Throwable failure) {
     List<String> unfired = Json.cast(verdict.get("unfired"));
     if (failure != null) {
+      if (failure == reported) return;
+      reported = failure;
       var report = new Exception("zookeeper:\n" + verdict.get("report"));
       report.setStackTrace(new StackTraceElement[0]);
       failure.addSuppressed(report);
     } else if (!unfired.isEmpty()) {
-      throw new AssertionError(String.join("\n", unfired) + "\n\n" + verdict.get("report"));
+      var error = new AssertionError(String.join("\n", unfired) + "\n\n" + verdict.get("report"));
+      reported = error;
+      throw error;
     }
   }
 
   private List<Integer> change(String op, Object... servers) {
     var names = Stream.of(servers).flatMap(s -> s instanceof Collection ? ((Collection<?>) s).stream() : Stream.of(s));
-    return numbers(call(op, Map.of("servers", names.collect(toList()))));
+    return numbers(call(op, Map.of("servers", servers.length == 0 ? List.of("all") : names.collect(toList()))));
   }
 
   private static List<Integer> numbers(Map<String, Object> reply) {

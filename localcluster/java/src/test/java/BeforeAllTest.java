@@ -1,0 +1,46 @@
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.github.zooctl.junit.TestZooKeeper;
+import io.github.zooctl.junit.ZooKeeperTest;
+import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+@ZooKeeperTest
+class BeforeAllTest extends SharedScope {
+  private static TestZooKeeper shared;
+  private static CuratorFramework client;
+
+  @BeforeAll
+  static void openClient(TestZooKeeper zk) {
+    shared = zk;
+    client = connect(zk.connectString());
+  }
+
+  @AfterAll
+  static void closeClient() {
+    client.close();
+  }
+
+  @Override
+  CuratorFramework client() {
+    return client;
+  }
+
+  @Nested
+  class Inner {
+    @Test
+    void sharesTheEnsemble(TestZooKeeper zk) {
+      assertSame(shared, zk);
+    }
+
+    @Test
+    @ZooKeeperTest
+    void anAnnotatedTestGetsItsOwn(TestZooKeeper zk) {
+      assertNotSame(shared, zk);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+"""scripts/fixtures runs these tests in a subdirectory, with the defaults size=2, chroot=false, fsync=true."""
+
+import os
+import re
+import subprocess
+
+import pytest
+from clients import connect
+
+from pytest_zooctl import ZooctlError, shared_zookeeper
+
+
+def syncs(zookeeper):
+    with connect(zookeeper.connect):
+        command, env = [zookeeper.executable, "admin", "mntr"], {**os.environ, **zookeeper.env}
+        return re.search(rb"zk_cnt_fsynctime\s+[1-9]", subprocess.check_output(command, env=env))
+
+
+def test_the_defaults_for_the_run_apply(zookeeper):
+    assert re.fullmatch("[^,/]+,[^,/]+", zookeeper.connect)
+    assert syncs(zookeeper)
+
+
+@pytest.mark.zookeeper(fsync=False, size=3)
+@pytest.mark.parametrize("zookeeper", [{"size": 1}], indirect=True)
+def test_markers_and_parameters_override_them(zookeeper):
+    assert "," not in zookeeper.connect
+    assert not syncs(zookeeper)
+
+
+@pytest.mark.parametrize(("seed", "value"), [("only-root", b"root"), ("both", b"cwd")])
+def test_a_seed_is_relative_to_the_working_directory_or_the_root(seed, value):
+    with shared_zookeeper(size=1, seed=seed) as zookeeper, connect(zookeeper.connect) as zk:
+        assert zk.get("/origin")[0] == value
+
+
+def test_bad_options_are_rejected(monkeypatch):
+    with pytest.raises(ZooctlError, match='no field "sise"'), shared_zookeeper(sise=3):
+        pass
+    monkeypatch.setenv("ZOOCTL_TEST_CHROOT", "maybe")
+    with pytest.raises(ZooctlError, match="ZOOCTL_TEST_CHROOT must be true or false"), shared_zookeeper():
+        pass
