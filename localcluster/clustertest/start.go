@@ -16,7 +16,9 @@
 //
 //	proxy := zk.Proxy()
 //	service := Connect(proxy.Servers())
-//	proxy.Fault("lose-reply create /jobs/* once") // fails the test unless it fires
+//	proxy.Fault("lose-reply create /jobs/* at 1") // fails the test unless it fires
+//
+// Subtests that share an ensemble inject their faults through [Proxy.For] and [Ensemble.For].
 //
 // [Start] runs embedded servers in the test's own process. They need no TestMain and cannot be killed.
 //
