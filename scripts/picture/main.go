@@ -21,7 +21,7 @@ import (
 
 const (
 	columns = 80
-	rows    = 15
+	rows    = 16
 )
 
 // step types keys once the screen matches the regular expression wait.
