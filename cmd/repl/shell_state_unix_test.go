@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdtest"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
 	"github.com/zooctl/zooctl/localcluster/clustertest"
 )
 
@@ -54,4 +55,21 @@ func TestCancelledLineIsMarked(t *testing.T) {
 	w.Shows("> rm /config^C\n")
 	w.Send("pwd\r")
 	w.Shows("> pwd\n/\n")
+}
+
+func TestLostEphemeralOfAnotherEnsembleIsReportedWithItsName(t *testing.T) {
+	t.Parallel()
+	testkind.Embedded(t, "Apache ZooKeeper cannot expire a session on request")
+	other, current := clustertest.New(t, clustertest.Size(1)), clustertest.Start(t, 1)
+	w := shellOn(t, other.Servers())
+	w.Send("create -e /e; use " + current + "\r")
+	w.Shows("\n" + current + " />")
+	w.Send("use -; ls /; use -\r")
+	w.Shows("zookeeper/\n" + current + " />")
+	stat, err := other.Connect().Stat(t.Context(), "/e")
+	if err != nil {
+		t.Fatal(err)
+	}
+	other.Expire(stat.EphemeralOwner)
+	w.Shows("a session with " + other.Servers() + " was lost, and with it the ephemeral /e\n" + current + " />")
 }

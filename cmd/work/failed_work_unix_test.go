@@ -61,13 +61,17 @@ func TestForgottenResultsDoNotCountAsFinishedTasks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	before, err := pool.Look(ctx, conn, "/pool")
+	if err != nil {
+		t.Fatal(err)
+	}
 	if err := pool.Cancel(ctx, conn, "/pool", ids); err != nil {
 		t.Fatal(err)
 	}
 	if err := pool.Forget(ctx, conn, "/pool", []pool.Result{{Task: "job", State: "dead"}}); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := pool.Look(ctx, conn, "/pool"); err != nil || s.Dead != 0 || s.Ends != 1 {
-		t.Errorf("Look = %+v, %v; want 1 finished task and no result", s, err)
+	if s, err := pool.Look(ctx, conn, "/pool"); err != nil || s.Dead != 0 || s.Ends != before.Ends+1 {
+		t.Errorf("Look = %+v, %v; want no result and Ends = %d", s, err, before.Ends+1)
 	}
 }
