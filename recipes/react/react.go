@@ -61,6 +61,9 @@ const firstPause, maxPause = time.Second, time.Minute
 // cause of ctx. A batch that contains only [watch.Gap] events is ignored.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
+	if opts.OnMessage == nil {
+		opts.OnMessage = func(string) {}
+	}
 	if opts.Command == nil {
 		return 0, fmt.Errorf("react: Options.Command is not set: %w", runner.ErrNotFound)
 	}

@@ -162,3 +162,11 @@ func TestGapWithoutAChangeRunsNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedCommandNeedsNoOnMessage(t *testing.T) {
+	dir := t.TempDir()
+	code, err := react.Run(t.Context(), batches(t, dir, "/a"), react.Options{Command: script(dir, "exit 3")})
+	if code != 3 || err != nil {
+		t.Errorf("Run = %d, %v; want 3, nil", code, err)
+	}
+}
