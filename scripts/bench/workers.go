@@ -12,12 +12,15 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/creack/pty"
 )
 
 // The numbers of items.
 const (
 	workItems     = 1000
 	parallelItems = 100 // GNU parallel is slow
+	slowItems     = 100 // they all run at once
 	farItems      = 8000
 	smallBacklog  = 3000
 	largeBacklog  = 100_000
@@ -25,9 +28,10 @@ const (
 
 // Titles of the baseline rows.
 const (
-	rowXargs   = "`xargs -P 2`"
-	rowOneSlot = "`queue work -j 1`, over 30 ms"
-	rowBacklog = "`pool worker -j 2`, 3,000 waiting tasks"
+	rowXargs    = "`xargs -P 2`"
+	rowOneSlot  = "`queue work -j 1`, over 30 ms"
+	rowSlowJobs = "`queue work -j 100`, jobs of 1 s"
+	rowBacklog  = "`pool worker -j 2`, 3,000 waiting tasks"
 )
 
 // costRow is the suffix of the row with the CPU time per item.
@@ -88,12 +92,8 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 	}
 	return []workLoad{
 		{rowXargs, local(workItems, "xargs", "-P", "2", "-n", "1", "true")},
-		{"`queue work -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
-			if err := b.feed(ctx, workItems, "queue", "push", path); err != nil {
-				return 0, 0, err
-			}
-			return timeItems(workItems, b.command(ctx, b.zooctlArgv("queue", "work", path, "-j", "2", "--until-empty", "--", "true")...), nil)
-		}},
+		{"`queue work -j 2`", b.drainQueue(false, workItems, "2", "true")},
+		{"`queue work -j 2`, on a terminal", b.drainQueue(true, workItems, "2", "true")},
 		{"`pool worker -j 2`", func(ctx context.Context, path string) (float64, time.Duration, error) {
 			if err := b.feed(ctx, workItems, "pool", "submit", path); err != nil {
 				return 0, 0, err
@@ -102,6 +102,8 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 			return timeItems(workItems, worker, b.command(ctx, b.zooctlArgv("pool", "wait", path, "-w", ensembleTimeout.String())...))
 		}},
 		{"GNU `parallel -j 2`", local(parallelItems, "parallel", "-j", "2", "true")},
+		{rowSlowJobs, b.drainQueue(false, slowItems, "100", "sleep", "1")},
+		{rowSlowJobs + ", on a terminal", b.drainQueue(true, slowItems, "100", "sleep", "1")},
 		{rowOneSlot, overDistance("1")},
 		{"`queue work -j 32`, over 30 ms", overDistance("32")},
 		{rowBacklog, func(ctx context.Context, path string) (float64, time.Duration, error) {
@@ -113,6 +115,28 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 		{"`pool worker -j 2`, 100,000 waiting tasks", func(ctx context.Context, _ string) (float64, time.Duration, error) {
 			return dispatch(ctx, "/backlog") // each round consumes about 1% of the backlog
 		}},
+	}
+}
+
+// drainQueue measures a worker that runs job for each of a number of items, with or without a controlling
+// terminal.
+func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...string) func(context.Context, string) (float64, time.Duration, error) {
+	return func(ctx context.Context, path string) (float64, time.Duration, error) {
+		if err := b.feed(ctx, items, "queue", "push", path); err != nil {
+			return 0, 0, err
+		}
+		worker := b.command(ctx, append(b.zooctlArgv("queue", "work", path, "-j", slots, "--until-empty", "--"), job...)...)
+		worker.SysProcAttr = newSession(onTerminal)
+		if onTerminal {
+			master, terminal, err := pty.Open()
+			if err != nil {
+				return 0, 0, err
+			}
+			defer master.Close()
+			defer terminal.Close()
+			worker.Stdin, worker.Stdout = terminal, terminal
+		}
+		return timeItems(items, worker, nil)
 	}
 }
 
@@ -271,7 +295,7 @@ func (r *results) workerTable() string {
 		if strings.HasSuffix(row, costRow) {
 			continue
 		}
-		if row == rowXargs || row == rowOneSlot || row == rowBacklog {
+		if row == rowXargs || row == rowSlowJobs || row == rowOneSlot || row == rowBacklog {
 			baseline = row
 		}
 		fmt.Fprintf(&b, "| %s |", row)
