@@ -50,7 +50,7 @@ func (a *App) watchDeparture(conn *ops.Conn) {
 // cancels begin, and a later one cancels ctx.
 func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 	if !a.Shell.InShell { // a shell's other commands may need more threads
-		subprocess.PrepareWorkerThreads()
+		subprocess.UseOneProcessor()
 	}
 	ctx, begin, stop = Signals(a).TwoSteps(a.Line.cmd.Context(), a.Notice)
 	context.AfterFunc(begin, a.Line.departure.Begin)

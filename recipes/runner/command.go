@@ -7,7 +7,11 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/zooctl/zooctl/internal/text/hints"
 )
+
+const keepLeftovers hints.Hint = "to keep them running, use --leftovers leave"
 
 // DefaultGrace is the default of [Command].Grace.
 const DefaultGrace = 5 * time.Second
@@ -47,8 +51,8 @@ type Command struct {
 	OnSuspend OnSuspend
 	// NoGuard runs the job without a watchdog process. See the package comment.
 	NoGuard bool
-	// JobControl lets Ctrl-Z stop the job together with this program, as a shell expects. It has
-	// no effect while any job of this program runs under a lease.
+	// JobControl lets Ctrl-Z stop the job together with this program, as a shell expects. Ctrl-Z is
+	// refused while any job of this program runs under a lease.
 	JobControl bool
 
 	// IgnoreSignals leaves signal handling to the caller, which cancels ctx to terminate the command. It is

@@ -4,7 +4,6 @@ package runner
 
 import (
 	"os"
-	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -27,9 +26,6 @@ type terminalSharing struct {
 	waitReported   bool          // the user has been told that the job is waiting
 	continuedAt    time.Duration // watchdog.Now when the job's group was last sent SIGCONT
 }
-
-// leasedJobs counts the jobs that run under a lease. Suspending this program would lose their leases.
-var leasedJobs atomic.Int32
 
 func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
@@ -94,7 +90,7 @@ func continueOwnGroup() { _ = syscall.Kill(0, syscall.SIGCONT) }
 func (r *run) stopWithJob() {
 	if !r.mayStop() {
 		continuePipeline()
-		r.message("not stopped: a stopped command would lose its lock")
+		r.message(notSuspended)
 		return
 	}
 	r.signalGroup(syscall.SIGTSTP)
@@ -177,6 +173,9 @@ func (r *run) wasJustContinued() bool {
 // maintainTerminal polls for terminal changes that raise no signal. For example, bash's fg sends no SIGCONT
 // to a program that is already running.
 func (r *run) maintainTerminal() {
+	if r.tty.isGiven() {
+		r.noteForeground(r.tty.owner())
+	}
 	if r.neighbourWaits && r.tty.inForeground() {
 		r.neighbourWaits = false
 		continueOwnGroup()
@@ -190,6 +189,7 @@ func (r *run) maintainTerminal() {
 		// creates its own group, which can take the terminal. After setsid(1) that fails, and this program
 		// must forward the signals.
 		r.observe()
+		r.noteForeground(r.commandGroup())
 		if r.tty.setForeground(r.commandGroup()) {
 			r.continueJob()
 		} else {
@@ -213,6 +213,7 @@ func (r *run) giveTerminal() bool {
 		return false
 	}
 	r.observe()
+	r.noteForeground(r.commandGroup())
 	return true
 }
 

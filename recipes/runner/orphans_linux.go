@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
@@ -167,9 +168,9 @@ func startChild(start func() (pid int, err error)) (int, error) {
 
 func forgetChild(pid int) { commands.pids.Delete(pid) }
 
-// isCommand reports whether a child was started by startChild.
+// isCommand reports whether a child was started by startChild or is a signal sentinel.
 func isCommand(pid int) bool {
-	if _, ok := commands.pids.Load(pid); ok {
+	if _, ok := commands.pids.Load(pid); ok || sentinel.Is(pid) {
 		return true
 	}
 	commands.forking.Lock()

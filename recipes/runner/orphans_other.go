@@ -18,5 +18,3 @@ func forgetChild(int)                                           {}
 
 // hasLowProcessLimit returns false: only Linux counts threads against the process limit.
 func hasLowProcessLimit() bool { return false }
-
-func hasRoomFor(int) bool { return true }

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
+	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
 // drainTime is how long the pipes are read after the job has ended. A daemon may keep one open.
@@ -87,7 +87,7 @@ const minPipeSize = 512
 // prefilled returns a pipe that already holds a short input, which saves a goroutine and a dozen system
 // calls. It reads from a copy of the reader so that a failed start can be retried.
 func (p *pipes) prefilled(input bytes.Reader) (*os.File, error) {
-	ends, err := watchdog.NewPipe()
+	ends, err := rawpipe.New()
 	if err != nil {
 		return nil, err
 	}

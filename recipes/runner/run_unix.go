@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/internal/text/hints"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
@@ -85,8 +86,7 @@ func (r *run) execute(ctx context.Context, path string) error {
 		r.session.SetGrace(r.Grace)
 	}
 	if r.lease != nil {
-		leasedJobs.Add(1)
-		defer leasedJobs.Add(-1)
+		defer r.preventSuspension()()
 	}
 	if err := awaitMargin(ctx, r.lease); err != nil {
 		return err
@@ -95,6 +95,7 @@ func (r *run) execute(ctx context.Context, path string) error {
 	if err := r.mayStart(ctx); err != nil {
 		return err
 	}
+	ownprocess.ReserveThreads()
 	var mark string
 	r.Env, mark = withJobMarker(r.Env)
 	defer r.releaseWatchdog() // last, so that daemons are not adopted by this program
@@ -214,6 +215,9 @@ func (r *run) explain(notice shutdown.Notice, processes string) {
 	case shutdown.KilledOnRequest:
 		r.message("second signal: killing the command")
 	case shutdown.TerminatingLeftovers:
+		if !r.wasInterrupted && !isKeySignal(r.outcome.Signal) { // --leftovers does not apply after a signal
+			processes += "; " + keepLeftovers.With()
+		}
 		r.warn("the command has exited; terminating its remaining processes: %s", processes)
 	case shutdown.Waiting:
 		r.message("the command has exited; waiting for its remaining processes: %s", processes)

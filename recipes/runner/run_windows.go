@@ -163,7 +163,7 @@ func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 		case <-check:
 		case <-graceExpired:
 			if r.OnWarning != nil {
-				r.OnWarning("the command has exited; terminating its remaining processes")
+				r.OnWarning("the command has exited; terminating its remaining processes; " + keepLeftovers.With())
 			}
 			r.job.Kill(killedExitCode)
 		case <-done:

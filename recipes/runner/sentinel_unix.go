@@ -8,27 +8,30 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// sentinels is the state of a run's signal sentinels: idle processes that reveal which signals a process
-// group receives.
+// sentinels is the state of a run's signal sentinels. See package sentinel.
 type sentinels struct {
-	observeAt time.Time          // when to start the job's sentinel; zero if not scheduled
+	observeAt time.Time          // when to call maintainSentinel; zero if not scheduled
 	typed     syscall.Signal     // the last keyboard signal that reached only the job
-	own       *watchdog.Sentinel // in this program's group, to distinguish Ctrl-C from 'kill -INT'
+	keysKnown bool               // typed is reliable: a sentinel that checks the sender has seen every keyboard signal
+	own       *sentinel.Sentinel // in this program's group, to distinguish Ctrl-C from 'kill -INT'
 }
 
-// isObservedFromStart reports whether the job starts with a sentinel. For other jobs it is delayed, so short
-// jobs avoid the extra process.
-func (r *run) isObservedFromStart() bool { return r.tty != nil && !r.IgnoreSignals }
+// isObservedFromStart reports whether the job's process group has a sentinel before the command starts. A
+// worker's job gets one only when it needs the terminal.
+func (r *run) isObservedFromStart() bool {
+	return r.tty.isGiven() || (r.tty != nil && !r.IgnoreSignals)
+}
 
-// scheduleSentinel decides when to start the sentinel of a new job. A worker's job needs one only if there is
-// a terminal. None is scheduled under a low process limit, where it could displace a job.
+// scheduleSentinel schedules maintainSentinel for a new job. Short jobs exit first and avoid the cost.
+// Nothing is scheduled under a low process limit, where a sentinel could displace a job.
 func (r *run) scheduleSentinel() {
 	const shortJob, shortItem = 10 * time.Millisecond, 100 * time.Millisecond
 	switch {
-	case r.isObservedFromStart(), hasLowProcessLimit():
+	case hasLowProcessLimit():
 	case !r.IgnoreSignals:
 		r.observeAt = time.Now().Add(shortJob)
 	case r.tty != nil:
@@ -44,64 +47,45 @@ func (r *run) nextSentinelCheck() time.Duration {
 }
 
 func (r *run) maintainSentinel() {
-	if r.tty != nil && r.watchdog != nil {
-		r.continueSentinelForks()
-	}
 	if r.nextSentinelCheck() > 0 {
 		return
 	}
-	r.observe()
-	if r.tty != nil { // a job that has already stopped for the terminal requests it again when resumed
-		r.continuedAt = watchdog.Now()
-	}
-}
-
-// continueSentinelForks unblocks a watchdog that is stuck in vfork. A sentinel joins the job's process group
-// before it calls exec, so the terminal can stop it before it can reveal the signal. The job, which may
-// belong to another slot, requests the terminal again when it is resumed.
-func (r *run) continueSentinelForks() {
-	for _, fork := range stoppedSentinelForks(r.watchdog.pid) {
-		switch {
-		case r.isPaused():
-			_ = syscall.Kill(fork.PID, syscall.SIGCONT) // it may have exited
-		case fork.Group == r.commandGroup() && !r.mainExited:
-			r.continueJob()
-		default:
-			_ = syscall.Kill(-fork.Group, syscall.SIGCONT) // as above
-		}
+	r.observeAt = time.Time{}
+	switch {
+	case !r.IgnoreSignals:
+		r.request(watchdog.Request{Kind: watchdog.ObserveUnit})
+	case watchdog.StopsForTerminal(r.mainPID): // its parent sees the stop, so it needs no sentinel yet
+		r.observeAt = time.Now().Add(watchdogWakeInterval)
+	default: // a wrapper such as su hides its child's requests for the terminal
+		r.observe()
+		r.continuedAt = watchdog.Now() // a child that has already stopped repeats its request when resumed
 	}
 }
 
 // observe makes sure that the command's current process group has a sentinel.
-func (r *run) observe() {
-	r.observeAt = time.Time{}
-	r.request(watchdog.Request{Kind: watchdog.Observe})
-}
+func (r *run) observe() { r.request(watchdog.Request{Kind: watchdog.ObserveTerminal}) }
 
 // observeOwnGroup starts a sentinel in this program's process group if keyboard signals go to that group.
-// Without it, a keyboard signal is detected only if it kills the command.
 func (r *run) observeOwnGroup() {
 	if r.isObservedFromStart() && !r.tty.isGiven() {
-		_, _ = startChild(func() (pid int, err error) {
-			if r.own, err = watchdog.StartSentinel(unix.Getpgrp(), nil); err != nil {
-				return 0, err
-			}
-			return r.own.PID, nil
-		})
+		r.own, _ = sentinel.Start(sentinel.Options{Group: unix.Getpgrp()}) // without it, a key is detected only if it kills the command
 	}
 }
 
 // finishOwnSentinel stops the sentinel in this program's process group and returns the signal that it
 // received, or 0.
 func (r *run) finishOwnSentinel() syscall.Signal {
-	w := r.own
-	if w == nil {
-		return 0
-	}
+	own := r.own
 	r.own = nil
-	defer forgetChild(w.PID)
-	return w.Finish()
+	return own.Finish()
 }
+
+// noteForeground records that group has the terminal. The sentinel may miss a key that goes to any group but
+// the job's initial one.
+func (r *run) noteForeground(group int) { r.keysKnown = r.keysKnown && group == r.group }
+
+// codeTimeout is the exit code of timeout(1), which can send SIGINT to its own process group.
+const codeTimeout = 124
 
 // recordKeySignal records a signal that the job's group received, if it may have come from the keyboard.
 func (r *run) recordKeySignal(s syscall.Signal) {
@@ -121,10 +105,10 @@ func (r *run) recordKeyOutcome() {
 	case o.Code == 0:
 	case isKeySignal(o.Signal):
 		o.Forwarded = r.forwarded[o.Signal]
-		o.Typed = !o.Forwarded && (r.tty.isGiven() || r.typed == o.Signal)
+		o.Typed = !o.Forwarded && (r.typed == o.Signal || (r.tty.isGiven() && !r.keysKnown))
 	case isKeySignal(shared):
 		o.Caught = shared
-	case r.typed != 0:
+	case r.typed != 0 && (r.keysKnown || o.Code != codeTimeout):
 		o.Caught, o.CaughtAlone = r.typed, true
 	}
 }
@@ -135,8 +119,8 @@ func (r *run) propagateKeySignal() {
 	switch o := r.outcome; {
 	case !r.IgnoreSignals:
 	case o.Typed:
-		_ = syscall.Kill(0, o.Signal) // the group exists
+		sentinel.RelayKey(o.Signal)
 	case o.CaughtAlone:
-		_ = syscall.Kill(0, o.Caught)
+		sentinel.RelayKey(o.Caught)
 	}
 }

@@ -27,12 +27,14 @@ func (r *run) listen() (stop func()) {
 			signal.Notify(r.signals, s)
 		}
 	}
+	forwardingRuns.Add(1)
 	restore := func() {}
 	if r.SuspendSignals != nil {
 		restore = r.SuspendSignals()
 	}
 	return func() {
 		restore()
+		forwardingRuns.Add(-1)
 		signal.Stop(r.signals)
 	}
 }

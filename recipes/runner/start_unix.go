@@ -28,11 +28,11 @@ func (r *run) start(path string) error {
 		r.pipes.abandon()
 		return startError(r.Argv[0], err)
 	}
-	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, Observed: r.isObservedFromStart(), Rules: r.rules()}
+	job := watchdog.Job{Path: path, Dir: r.Dir, Argv: r.Argv, Env: r.Env, Terminal: r.tty != nil, OwnerGroup: syscall.Getpgrp(), Rules: r.rules()}
 	for _, f := range r.tty.addIfForeground(files, r.Stdin, r.Stdout) {
 		job.Files = append(job.Files, int(f.Fd())) // Fd also sets blocking mode, which programs expect
 	}
-	r.jobWants = r.tty.isGiven()
+	r.jobWants, job.Observed = r.tty.isGiven(), r.isObservedFromStart()
 	r.observeOwnGroup()
 	err = r.launch(job)
 	if errors.Is(err, syscall.ENOEXEC) && isPlainScript(path) {
@@ -136,7 +136,7 @@ func (r *run) requestStart(job watchdog.Job) error {
 	}
 	g.subreaperPID = report.Keeper
 	r.supervisor, r.pool, r.watchdog = g, pool, g // if it was killed meanwhile, watch finds that out
-	r.mainPID, r.group = report.First, report.Group
+	r.mainPID, r.group, r.keysKnown = report.First, report.Group, report.ChecksSender
 	return nil
 }
 

@@ -7,8 +7,6 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
 // The ioctl requests that get and set terminal modes. setModes drains pending output first.
@@ -27,7 +25,6 @@ func restoreDefault(syscall.Signal) {}
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
 // These functions do nothing because they need Linux's /proc.
-func isStopped(int) bool                          { return false }
-func continueStopped(_, _ int)                    {}
-func stoppedSentinelForks(int) []watchdog.Process { return nil }
-func hasDescendantIn(_, _ int) bool               { return false }
+func isStopped(int) bool            { return false }
+func continueStopped(_, _ int)      {}
+func hasDescendantIn(_, _ int) bool { return false }

@@ -53,17 +53,6 @@ func continueStopped(first, group int) {
 	}
 }
 
-// stoppedSentinelForks returns a watchdog's signal sentinels that were stopped between fork and exec. A
-// subreaper is also a fork without exec, but it leads its process group.
-func stoppedSentinelForks(watchdogPID int) (forks []watchdog.Process) {
-	for _, pid := range watchdog.Children(watchdogPID) {
-		if p, _ := watchdog.Inspect(pid); p.State == 'T' && p.Group != pid && watchdog.IsWatchdog(p) {
-			forks = append(forks, p)
-		}
-	}
-	return forks
-}
-
 // hasDescendantIn reports whether first or one of its descendants is in group.
 func hasDescendantIn(first, group int) bool {
 	return slices.ContainsFunc(tree(first), func(p watchdog.Process) bool { return p.Group == group })

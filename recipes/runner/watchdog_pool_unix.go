@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
@@ -46,6 +47,7 @@ var pools = struct {
 // Guard starts a watchdog for a session before any command runs. If this program is killed while it waits for
 // a lock, the watchdog closes the session at once. The watchdog is stopped when the session ends.
 func Guard(c *ops.Conn) error {
+	ownprocess.ReserveThreads() // the watchdog may use up the process limit
 	pools.mu.Lock()
 	p := pools.all[c]
 	guarded := p != nil && p.busy > 0
@@ -91,9 +93,6 @@ func (p *watchdogPool) choose(parallel bool) (g *watchdogProcess, err error) {
 	if p.shared != nil && !p.shared.isAlive() {
 		p.stopShared()
 	}
-	if n := p.processesNeeded(parallel); n > 0 && !hasRoomFor(n+spareThreads) {
-		return nil, syscall.EAGAIN
-	}
 	sharing := watchdog.CanShare && p.conn != nil && !p.hasNoSlots
 	if g = p.takeUsable(); g == nil && sharing && p.shared != nil && p.shared.canTakeJob() {
 		return p.shared.addSlot()
@@ -106,31 +105,6 @@ func (p *watchdogPool) choose(parallel bool) (g *watchdogProcess, err error) {
 	}
 	p.shared = g
 	return g.addSlot()
-}
-
-// spareThreads is the headroom kept below the process limit, because a Go program crashes if it cannot start
-// a thread.
-const spareThreads = 2
-
-// processesNeeded returns how many further processes and threads choose would start or ask for.
-func (p *watchdogPool) processesNeeded(parallel bool) (n int) {
-	const (
-		perWatchdog = 8 // on a busy machine; otherwise 6
-		forSharing  = 2
-		perSlot     = 2 // a subreaper and a command
-	)
-	switch idle := p.hasIdle(); {
-	case p.shared != nil && idle:
-		return 0
-	case p.shared != nil:
-		return perSlot
-	case !idle && p.spare.Load() == nil:
-		n = perWatchdog
-	}
-	if parallel {
-		n += forSharing + perSlot
-	}
-	return n
 }
 
 func (p *watchdogPool) stopShared() {

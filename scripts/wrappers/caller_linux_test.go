@@ -47,6 +47,12 @@ var dialogues = []struct {
 	{`bash -c 'trap "echo the caller cleans up >> log; exit 2" INT; HOLD ./careful a; echo goes on >> log'`, ctrlC},
 	{`sh -c 'ulimit -c 0; for h in a b c; do HOLD ./careful $h; done'`, []turn{{"ready", "\x1c"}}},
 	{`bash -c 'for h in a b c; do HOLD sh -c "./ask; exec ./careful $h" | tee output; done'`, append(answer, ctrlC...)},
+	{`bash -c 'for h in a b; do HOLD bash -c "trap \"exit 1\" INT; INNER ./careful $h; :"; done'`, ctrlC},
+	{`bash -c 'for h in a b; do HOLD sh -c "trap \"exit 124\" INT; ./careful $h; :"; done'`, ctrlC},
+	{`bash -c 'HOLD timeout -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
+	{`bash -c 'HOLD timeout --preserve-status -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
+	{`bash -c 'HOLD INNER timeout -s INT 0.5 sleep 600; echo after $? >> log'`, nil},
+	{`bash -c 'HOLD sh -c "kill -INT \$\$"; echo after $? >> log'`, nil},
 
 	{`HOLD ./ask | tee output`, answer},
 	{`HOLD INNER ./ask | tee output`, answer},
@@ -163,6 +169,43 @@ func TestKillIsNoKey(t *testing.T) {
 	}
 }
 
+func TestJobsOwnSigintSparesTheCaller(t *testing.T) {
+	servers := ensemble(t)
+	t.Parallel()
+	for _, c := range []struct {
+		line, log string
+		turns     []turn
+	}{
+		{`HOLD sh -c 'trap "exit 1" INT; kill -INT 0'`, "after 1\n", nil},
+		{`HOLD sh -c 'trap "exit 1" QUIT; kill -QUIT 0'`, "after 1\n", nil},
+		{`HOLD sh -c 'kill -INT 0'`, "after 130\n", nil},
+		{`zooctl lock run $P --no-guard -- timeout -s INT 0.5 sleep 600`, "after 124\n", nil},
+		{`HOLD sh -c 'trap : INT; kill -INT 0; sleep 1; exec ./careful a'`, "step a\ncleans up\n", ctrlC},
+	} {
+		t.Run(c.line, func(t *testing.T) {
+			t.Parallel()
+			s := stage(t, servers, false)
+			s.script("caller", c.line+"; echo after $? >> log")
+			s.converse("./caller", c.turns)
+			if log := s.read("log"); log != c.log {
+				t.Errorf("the log has %q, want %q", log, c.log)
+			}
+		})
+	}
+}
+
+func TestCallerHasItsTerminalAfterZooctlIsKilled(t *testing.T) {
+	s := stage(t, ensemble(t), false)
+	t.Parallel()
+	s.script("caller", `modes=$(stty -g); HOLD sh -c 'stty -echo; exec ./slow' < /dev/tty &
+		until [ -e ready ]; do sleep 0.1; done; kill -9 $!
+		setsid -w HOLD true; ./ask; [ "$(stty -g)" = "$modes" ] && echo same modes >> log`)
+	s.converse("./caller", answer)
+	if log := s.read("log"); log != "got yes\nsame modes\n" {
+		t.Errorf("the log has %q", log)
+	}
+}
+
 // TestJobOfAWorkerSharesTheTerminal: it may ask, whatever wraps it; then the pager and Ctrl-C still work.
 func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
 	servers := ensemble(t)
@@ -188,9 +231,9 @@ func TestJobOfAWorkerSharesTheTerminal(t *testing.T) {
 	}
 }
 
-// TestWitnessThatIsStoppedAtItsStartHoldsNothingUp: a witness joins the job's group before its exec, and the watchdog
-// can do nothing until that exec. These jobs signal their group all the time, as a read of the terminal does once.
-func TestWitnessThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
+// TestSentinelThatIsStoppedAtItsStartHoldsNothingUp: the watchdog must not wait for a sentinel that the
+// terminal has stopped. These jobs signal their group all the time, as a read of the terminal does once.
+func TestSentinelThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
 	s := stage(t, ensemble(t), false)
 	t.Parallel()
 	s.script("insist", `trap '' TTIN; end=$((${EPOCHREALTIME/[.,]} + 200000))
@@ -203,11 +246,11 @@ func TestWitnessThatIsStoppedAtItsStartHoldsNothingUp(t *testing.T) {
 }
 
 // TestJobThatWasStoppedWithItsKeeperStaysStopped: a worker continues its watchdog, which must enforce the lease. A keeper
-// is a fork without exec, like a witness at its start, but its stop is no request for the terminal.
+// is a fork without exec, like a sentinel, but its stop is no request for the terminal.
 func TestJobThatWasStoppedWithItsKeeperStaysStopped(t *testing.T) {
 	s := stage(t, ensemble(t), false)
 	t.Parallel()
-	s.script("idle", `echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
+	s.script("idle", `trap '' TTIN; echo $$ > pid.new; mv pid.new pid; exec sleep 600`)
 	s.run("zooctl queue push $P item")
 	s.prompt()
 	s.terminal.Send("zooctl queue work $P -- ./idle\r")
@@ -221,10 +264,12 @@ func TestJobThatWasStoppedWithItsKeeperStaysStopped(t *testing.T) {
 	}
 	awaitContinued := func(pid int) { s.until("SIGCONT", func() bool { return !testproc.IsStopped(pid) }) }
 
-	s.until("the witness", func() bool { return s.bash(fmt.Sprintf("pgrep -P %d -x sh", watchdog)).Run() == nil })
+	group, err := syscall.Getpgid(job)
+	s.must(err)
+	s.until("the sentinel", func() bool { return s.bash(fmt.Sprintf("pgrep -P %d -g %d", watchdog, group)).Run() == nil })
 	stop(watchdog)
 	awaitContinued(watchdog)
-	time.Sleep(time.Second) // so long after the start of a witness, a stop counts as one by the terminal
+	time.Sleep(time.Second) // so long after the start of a sentinel, a stop counts as one by the terminal
 	stop(job)
 	for range 6 { // the worker's look at the keeper races with the watchdog that it has just continued
 		stop(watchdog)

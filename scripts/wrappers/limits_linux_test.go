@@ -55,6 +55,19 @@ func TestWorkersLeaveRoomForThreads(t *testing.T) {
 	}
 }
 
+func TestHolderSurvivesAJobAtTheProcessLimit(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.run(fmt.Sprintf(`cp zooctl copy; seq 50 > items; user=%d
+		for holder in {"lock run","elect run","group join"}{,}; do
+			((++user))
+			setpriv --reuid $user --regid $user --clear-groups prlimit --nproc=40 bash -c \
+				"exec -a zooctl ./copy $holder $P/$user -- xargs -a items -P 50 -I {} sleep 600" &>> stderr &
+			until [ $(ps -L -o pid= -u $user | wc -l) -ge 40 ]; do kill -0 $!; sleep 0.1; done
+			kill $!; wait $! || [ $? = 143 ]
+		done`, 200_000_000+os.Getpid()*10))
+}
+
 // TestFirstProcessOfAContainerReaps: a health check enters the container, and leaves orphans.
 func TestFirstProcessOfAContainerReaps(t *testing.T) {
 	s := newScene(t, ensemble(t))

@@ -3,12 +3,12 @@ package subprocess
 import (
 	"context"
 	"os"
-	"os/exec"
 	"os/signal"
 	"sync"
 	"time"
 
 	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 	"github.com/zooctl/zooctl/ops/reexec"
 )
 
@@ -23,7 +23,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(parent)
 	received := make(chan os.Signal, 1)
 	signal.Notify(received, terminationSignals()...)
-	wasSignalled := startSentinel()
+	unit := startSentinel()
 	var listening sync.WaitGroup
 	listening.Go(func() { // returns at the latest when ctx is cancelled
 		select {
@@ -31,7 +31,7 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 			await.Pause(ctx, unitStopDelay)
 		case <-ctx.Done():
 		}
-		if !wasSignalled() {
+		if unit.Finish() == 0 {
 			cancel()
 		}
 	})
@@ -42,25 +42,13 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	}
 }
 
-// startSentinel tries to start an idle shell that exits with this process. finish stops the shell and reports
-// whether a signal had killed it first.
-func startSentinel() (finish func() (signalled bool)) {
-	none := func() bool { return false }
-	// Give the sentinel a holder's environment and its own Unix session, so that an outer zooctl does not
-	// count it as part of its job.
+// startSentinel returns a signal sentinel, or nil if none can be started. It has a holder's environment and
+// its own Unix session, so that an outer zooctl does not count it as part of its job.
+func startSentinel() *sentinel.Sentinel {
 	holder, err := reexec.Command(HolderRole, programName, os.Environ())
 	if err != nil {
-		return none
+		return nil
 	}
-	w := exec.Command("/bin/sh", "-c", `trap 'exit 131' QUIT; TMOUT=; read witness; exit 0`) // not advice: a shell runs it
-	w.Env, w.Dir = holder.Env, "/"
-	inNewSession(w)
-	input, err := w.StdinPipe()
-	if err != nil || w.Start() != nil {
-		return none
-	}
-	return func() bool {
-		_ = input.Close() // nothing was written
-		return w.Wait() != nil
-	}
+	s, _ := sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: holder.Env})
+	return s
 }

@@ -10,12 +10,14 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 )
 
-// signalOwnGroup sends s to the other processes of this program's group.
+// signalOwnGroup sends the keyboard signal s to the other processes of this program's group.
 func signalOwnGroup(s syscall.Signal) {
 	signal.Ignore(s)
-	_ = syscall.Kill(0, s) // the group exists
+	sentinel.RelayKey(s)
 }
 
 // inNewSession starts a process in a new Unix session, so that it survives a hangup of the terminal.

@@ -5,8 +5,14 @@ import (
 	"sync"
 )
 
-// ReserveThreads starts threads until n goroutines can wait in system calls while another runs. Go keeps idle threads.
-func ReserveThreads(n int) {
+var reserved sync.Once
+
+// ReserveThreads starts spare threads for system calls that are delayed on a busy machine. Go keeps idle
+// threads, so only the first call has an effect. Call it after signal.Notify, which occupies threads itself.
+func ReserveThreads() { reserved.Do(func() { startThreads(3) }) }
+
+// startThreads starts threads until n goroutines can wait in system calls while another runs.
+func startThreads(n int) {
 	var locked, done sync.WaitGroup
 	locked.Add(n)
 	for range n {

@@ -6,7 +6,7 @@
 // messages. If the owner dies or stays suspended, the watchdog terminates the job on its own.
 //
 // Parallel jobs share one watchdog, which has a slot for each job. A slot consists of a [Link], a Supervisor,
-// and a small subreaper process that acts as the job's parent. A [Sentinel] reveals the signals that a job
+// and a small subreaper process that acts as the job's parent. Signal sentinels reveal the signals that a job
 // receives from elsewhere.
 //
 // Only a subreaper can find a process that has changed its group, user and environment, and it must be a

@@ -8,11 +8,17 @@ import (
 	"strconv"
 	"sync"
 	"syscall"
+
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
 // title is the prefix of a watchdog's command line. It appears in ps, and watchdogs recognize each other by
 // it.
 const title = "guard of "
+
+// processName is the watchdog's process name. It does not contain "zooctl", so the watchdog survives 'pkill
+// -9 zooctl' and can terminate the job.
+const processName = "guard"
 
 // Title returns the command line for a watchdog of this process.
 func Title() string { return title + strconv.Itoa(os.Getpid()) }
@@ -72,8 +78,9 @@ func runIfWatchdog() string {
 func serve(owner int) (handle string) {
 	becomeWatchdog()
 	link := openLink(linkFD)
-	requests := receiveAll(link)
 	relaySignals(owner)
+	ownprocess.ReserveThreads() // before the first read, so that the owner knows that a crash here started no job
+	requests := receiveAll(link)
 	report, _ := reporter(link)
 	s := NewSupervisor(requests, report, nil)
 	for r := range requests {

@@ -19,9 +19,10 @@ const (
 	Renew                               // replace the deadlines with Lease
 	Forward                             // forward Signal to the job
 	Terminate
-	Observe   // start a signal sentinel for the command's process group
-	AddSlot   // serve the link in Job.Files as a slot for parallel jobs
-	CloseSlot // close the slot; the last request on its link
+	ObserveTerminal // keep a signal sentinel in the command's process group
+	ObserveUnit     // start a signal sentinel in its own Unix session
+	AddSlot         // serve the link in Job.Files as a slot for parallel jobs
+	CloseSlot       // close the slot; the last request on its link
 )
 
 // Request is a message from the owner of a job.
@@ -35,12 +36,13 @@ type Request struct {
 
 // Job is a command to start.
 type Job struct {
-	Path, Dir string
-	Argv, Env []string
-	Files     []int // stdin, stdout, stderr; and the terminal, if the job starts in its foreground
-	Terminal  bool  // the owner has a controlling terminal
-	Observed  bool  // start a signal sentinel together with the job
-	Rules     shutdown.Rules
+	Path, Dir  string
+	Argv, Env  []string
+	Files      []int // stdin, stdout, stderr; and the terminal, if the job starts in its foreground
+	Terminal   bool  // the owner has a controlling terminal
+	Observed   bool  // apply ObserveTerminal before the job starts
+	OwnerGroup int   // the owner's process group, which gets the terminal back if the owner dies
+	Rules      shutdown.Rules
 }
 
 // ReportKind is the type of a Report.
@@ -70,6 +72,7 @@ type Report struct {
 	Notice       shutdown.Notice
 	Names        []string // "sleep (4711)"
 	Childless    bool     // with Over: no process is left, so the watchdog can take another job
+	ChecksSender bool     // with Started: a sentinel is running that reports SIGINT and SIGQUIT only if they were typed
 }
 
 func (r *Request) code(c *codec) {
@@ -82,6 +85,7 @@ func (r *Request) code(c *codec) {
 	c.files(&r.Job.Files)
 	c.flag(&r.Job.Terminal)
 	c.flag(&r.Job.Observed)
+	number(c, &r.Job.OwnerGroup)
 	number(c, &r.Job.Rules.Grace)
 	number(c, &r.Job.Rules.LeftoverGrace)
 	number(c, &r.Job.Rules.Leftovers)
@@ -102,6 +106,7 @@ func (r *Report) code(c *codec) {
 	number(c, &r.Notice)
 	c.texts(&r.Names)
 	c.flag(&r.Childless)
+	c.flag(&r.ChecksSender)
 }
 
 // Message is a *Request or a *Report.

@@ -3,13 +3,13 @@
 package watchdog
 
 import (
-	"errors"
 	"os"
 	"slices"
 	"strconv"
 	"syscall"
 	"time"
 
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
@@ -20,10 +20,11 @@ type Process struct {
 	State              byte          // as ps shows it; 0 if the process is hidden
 	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
 
-	ignored uint64 // bit mask of ignored signals
-	ended   bool   // a zombie without threads
-	helper  helper
-	nested  bool // a descendant of a nested zooctl's watchdog
+	ignored      uint64 // bit mask of ignored signals
+	handlesStops bool   // it blocks, ignores or catches SIGTTIN or SIGTTOU
+	ended        bool   // a zombie without threads
+	helper       helper
+	nested       bool // a descendant of a nested zooctl's watchdog
 }
 
 // helper classifies the support processes of a zooctl that runs inside the job. They must outlive the job to
@@ -63,11 +64,13 @@ type processTree struct {
 	leader         int                 // PID of the group's zombie leader until it is reaped; see deadLeader
 	childless      bool                // the job's subreaper has no child left
 
-	sentinel     *Sentinel
-	wantSentinel bool
-	terminal     bool             // the job has a controlling terminal
-	env          []string         // environment for signal sentinels
-	seen         []syscall.Signal // unreported signals that reached the sentinel or stopped the main process
+	ownerGroup int              // the owner's process group
+	modes      *syscall.Termios // the terminal's modes before a job that started in the foreground
+
+	terminal observer         // in the command's process group, for signals from the terminal
+	unit     observer         // in its own Unix session, for a SIGTERM to all processes
+	env      []string         // environment for signal sentinels
+	seen     []syscall.Signal // unreported signals that reached the sentinel or stopped the main process
 
 	terminated, refused map[identity]bool
 	hasSigterm          bool // the SIGTERM being forwarded already reached the whole systemd unit
@@ -84,8 +87,11 @@ type event struct {
 
 // reap collects the children of this process that have stopped or ended.
 func (f *processTree) reap() {
-	if f.sentinel != nil {
-		f.recordSentinel(f.sentinel.next(syscall.WNOHANG))
+	for _, o := range f.observers() {
+		if o.Sentinel != nil {
+			seen, exited := o.Poll()
+			f.recordSentinel(o, seen, exited)
+		}
 	}
 	for _, target := range f.reapable() {
 		for {
@@ -99,8 +105,9 @@ func (f *processTree) reap() {
 			}
 			if pid == f.mainPID {
 				f.recordMainStatus(status)
-			} else if f.sentinel != nil && pid == f.sentinel.PID {
-				f.recordSentinel(f.sentinel.interpret(status))
+			} else if o := f.observerOf(pid); o != nil {
+				seen, exited := o.Interpret(status)
+				f.recordSentinel(o, seen, exited)
 			}
 			if pid <= 0 || err != nil {
 				f.childless = adoptsOrphans && target == anyChild && err == syscall.ECHILD
@@ -111,82 +118,13 @@ func (f *processTree) reap() {
 }
 
 func (f *processTree) recordMainStatus(status syscall.WaitStatus) {
-	switch by, stopped := stoppedBy(status); {
+	switch by, stopped := sentinel.StoppedBy(status); {
 	case f.status != nil:
 	case stopped:
 		f.seen = append(f.seen, by)
 	default:
 		f.status = &status
 		f.reapLeader()
-	}
-}
-
-// stoppedBy returns the signal that has stopped a process. On macOS, status.Stopped is false for SIGSTOP.
-func stoppedBy(status syscall.WaitStatus) (s syscall.Signal, stopped bool) {
-	return syscall.Signal(status >> 8 & 0xff), status&0xff == 0x7f
-}
-
-func (f *processTree) recordSentinel(s syscall.Signal, ended bool) {
-	if s != 0 {
-		f.seen = append(f.seen, s)
-	}
-	if ended {
-		// Do not restart a sentinel that failed or was terminated with the job, or it would restart in a
-		// loop.
-		failed := s == 0 && !f.sentinel.dismissed
-		f.wantSentinel = f.wantSentinel && !failed && s != syscall.SIGTERM && s != syscall.SIGKILL
-		f.sentinel = nil
-	}
-}
-
-// sentinelGroup returns the process group for the signal sentinel. With a terminal, that is the main
-// process's current group. Otherwise the sentinel stays outside: the job may wait to be alone in its group,
-// and its 'kill 0' must not be mistaken for systemd stopping the unit.
-func (f *processTree) sentinelGroup() int {
-	if !f.terminal {
-		return ownSession
-	}
-	if group, err := syscall.Getpgid(f.mainPID); err == nil && f.mainPID > 0 {
-		return group
-	}
-	return f.group
-}
-
-// isSentinelDone reports whether the sentinel is in the wrong group or no longer needed. Keyboard signals
-// matter only while the main process runs. Without a terminal the sentinel stays longer, because systemd may
-// terminate the main process before it signals the sentinel and the others.
-func (f *processTree) isSentinelDone() bool {
-	if f.status == nil {
-		return f.sentinel.Group != f.sentinelGroup()
-	}
-	return f.terminal || len(f.living(shutdown.Everyone)) == 0
-}
-
-// awaitsSentinel reports whether the sentinel was asked to exit and is still running.
-func (f *processTree) awaitsSentinel() bool { return f.sentinel != nil && f.sentinel.dismissed }
-
-// maintainSentinel starts or dismisses the sentinel as needed. The job continues if none can be started.
-func (f *processTree) maintainSentinel() {
-	switch {
-	case f.sentinel != nil && f.isSentinelDone():
-		f.sentinel.dismiss()
-	case f.sentinel == nil && f.status == nil && f.wantSentinel:
-		group := f.sentinelGroup()
-		w, err := StartSentinel(group, f.env)
-		if errors.Is(err, syscall.EPERM) { // the command is in its own Unix session, but systemd can still signal it
-			w, err = StartSentinel(ownSession, f.env)
-		}
-		if f.wantSentinel = err == nil; f.wantSentinel {
-			f.sentinel, w.Group = w, group
-		}
-	}
-}
-
-func (f *processTree) killSentinel() {
-	if f.sentinel != nil {
-		_ = syscall.Kill(f.sentinel.PID, syscall.SIGKILL) // signalling our own child cannot fail
-		f.sentinel.Finish()
-		f.sentinel = nil
 	}
 }
 
@@ -267,10 +205,10 @@ func (f *processTree) liveGroups() []int {
 
 func groupExists(id int) bool { return id > 1 && syscall.Kill(-id, 0) != syscall.ESRCH }
 
-// processes returns the job's processes. After the main process exits it omits the sentinel, which must not
-// count as a leftover.
+// processes returns the job's processes. After the main process exits it omits the sentinels, which must not
+// count as leftovers.
 func (f *processTree) processes() []Process {
-	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.sentinel != nil && p.PID == f.sentinel.PID })
+	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.observerOf(p.PID) != nil })
 }
 
 // living returns the processes of a target, parents before their children.

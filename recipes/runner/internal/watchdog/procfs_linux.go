@@ -63,10 +63,6 @@ func (f *processTree) rootsBy(children func(int) []int) []int {
 	return children(f.parent())
 }
 
-// processName is the watchdog's process name. It does not contain "zooctl", so the watchdog survives 'pkill
-// -9 zooctl' and can terminate the job.
-const processName = "guard"
-
 // holderVariable identifies the background process of 'lock hold', in older zooctl versions too.
 const holderVariable = "ZOOCTL_CHILD=background"
 
@@ -123,17 +119,6 @@ func scannedChildren() func(pid int) []int {
 	return func(pid int) []int { return children[pid] }
 }
 
-// ThreadsOf counts the threads of all visible processes of a user.
-func ThreadsOf(user int) (threads int) {
-	for _, pid := range numbersIn("/proc") {
-		var tasks syscall.Stat_t
-		if syscall.Stat("/proc/"+strconv.Itoa(pid)+"/task", &tasks) == nil && int(tasks.Uid) == user {
-			threads += int(tasks.Nlink) - 2 // one subdirectory per thread, plus . and ..
-		}
-	}
-	return threads
-}
-
 // Inspect returns the state of a process. /proc may hide those of other users.
 func Inspect(pid int) (p Process, exists bool) {
 	if p, ok := parseStat(readProc(pid, "stat")); ok {
@@ -141,6 +126,13 @@ func Inspect(pid int) (p Process, exists bool) {
 	}
 	group, err := syscall.Getpgid(pid)
 	return Process{PID: pid, Group: group, Name: "hidden process"}, err == nil
+}
+
+// StopsForTerminal reports whether a process is certain to stop when its process group uses the terminal from
+// the background. A process that waits in vfork, in state D, cannot stop.
+func StopsForTerminal(pid int) bool {
+	p, ok := parseStat(readProc(pid, "stat"))
+	return ok && !p.handlesStops && p.State != 'D'
 }
 
 func parseStat(text []byte) (p Process, ok bool) {
@@ -155,9 +147,9 @@ func parseStat(text []byte) (p Process, ok bool) {
 	if open < 1 || end < open {
 		return p, false
 	}
-	const state, parent, group, threads, startTime, ignored = 0, 1, 2, 17, 19, 30
+	const state, parent, group, threads, startTime, blocked, ignored, caught = 0, 1, 2, 17, 19, 29, 30, 31
 	fields := splitAt(text[end+1:], ' ')
-	if len(fields) <= ignored {
+	if len(fields) <= caught {
 		return p, false
 	}
 	field := func(i int) uint64 {
@@ -166,6 +158,7 @@ func parseStat(text []byte) (p Process, ok bool) {
 	}
 	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
 	p.Began, p.ignored = time.Duration(field(startTime))*ClockTick, field(ignored)
+	p.handlesStops = (field(blocked)|field(ignored)|field(caught))&(1<<(syscall.SIGTTIN-1)|1<<(syscall.SIGTTOU-1)) != 0
 	p.ended = (p.State == 'Z' || p.State == 'X') && field(threads) <= 1 // other threads can outlive the main one
 	var err error
 	p.PID, err = strconv.Atoi(string(text[:open-1]))

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
-
-	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 )
 
 // slots tracks the additional links of a watchdog that runs jobs in parallel. Such a watchdog runs no job on
@@ -21,8 +19,7 @@ type slots struct {
 // serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
 // slots, and reports whether each has seen its job end.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
-	leaveOrphansToOwner()        // the owner terminates a job whose subreaper is killed
-	ownprocess.ReserveThreads(3) // for system calls that are delayed on a busy machine
+	leaveOrphansToOwner() // the owner terminates a job whose subreaper is killed
 	var all slots
 	// This goroutine is initialising packages, so it is locked to its thread. On a busy machine each wakeup
 	// may make Go start a thread, which is fatal at the process limit. Another goroutine therefore does the

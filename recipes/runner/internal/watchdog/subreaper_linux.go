@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"unsafe"
+
+	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
 // CanShare reports whether one watchdog can run jobs in parallel. The subreaper's raw system calls support
@@ -50,7 +52,7 @@ func startSubreaper(job Job) (*subreaper, error) {
 	if err != nil {
 		return nil, err
 	}
-	ends, err := NewPipe()
+	ends, err := rawpipe.New()
 	if err != nil {
 		_ = syscall.Munmap(memory) // cannot fail for a valid mapping
 		return nil, err

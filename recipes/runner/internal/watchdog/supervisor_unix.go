@@ -65,14 +65,17 @@ func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
 		<-s.outerShutdown
 	}
 	s.sigtermSeen = 0
-	f := &processTree{roots: s.roots, env: job.Env, wantSentinel: job.Observed, terminal: job.Terminal}
-	defer f.killSentinel()
+	f := &processTree{roots: s.roots, env: job.Env, terminal: observer{wanted: job.Observed}, ownerGroup: job.OwnerGroup}
+	if len(job.Files) > 3 {
+		f.modes = saveModes(job.Files[3])
+	}
+	defer f.killSentinels()
 	answer := s.start(job, f)
 	if s.lostJob {
 		return
 	}
 	if answer.Kind != Started {
-		f.killSentinel() // the owner may kill the watchdog once it has the report
+		f.killSentinels() // the owner may kill the watchdog once it has the report
 	}
 	if s.report(answer); answer.Kind == Started {
 		s.supervise(f, shutdown.New(job.Rules, lease))
@@ -115,7 +118,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner terminates the remaining processes
 		if f.leader = deadLeader(); f.leader > 0 {
 			f.group, attr.Sys.Pgid = f.leader, f.leader
-			f.maintainSentinel()
+			f.maintainSentinels()
 		}
 	}
 	var err error
@@ -127,7 +130,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	if err != nil {
 		return failure(Failed, err)
 	}
-	return Report{Kind: Started, First: f.mainPID, Group: f.group}
+	return Report{Kind: Started, First: f.mainPID, Group: f.group, ChecksSender: f.terminal.ChecksSender()}
 }
 
 func failure(kind ReportKind, err error) Report {
@@ -151,14 +154,14 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 		events = f.subreaper.events
 	}
 	for {
-		f.maintainSentinel()
+		f.maintainSentinels()
 		s.reportChanges(f, m)
 		now := Now()
 		step := m.Step(now, f.remaining())
 		s.perform(f, step)
 		f.hasSigterm = false
 		if step.Over {
-			f.killSentinel()
+			f.killSentinels()
 			s.report(Report{Kind: Over, At: Now(), Status: *f.status, Childless: f.childless})
 			return
 		}
@@ -177,6 +180,7 @@ func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 		case r, ok := <-requests:
 			if !ok {
 				requests, r.Kind = nil, Terminate
+				f.returnTerminal()
 			}
 			s.apply(f, m, r)
 		case e := <-events:
@@ -204,8 +208,10 @@ func (s *Supervisor) apply(f *processTree, m *shutdown.Machine, r Request) {
 		m.Signal(Now(), r.Signal)
 	case Terminate:
 		m.Terminate(Now())
-	case Observe:
-		f.wantSentinel = true
+	case ObserveTerminal:
+		f.terminal.wanted = true
+	case ObserveUnit:
+		f.unit.wanted = true
 	}
 }
 
@@ -222,11 +228,11 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 		end = min(end, lease.Kill)
 	}
 	for s.sigtermSeen == 0 || began-s.sigtermSeen > leasetime.DuplicateSignalWindow {
-		if f.sentinel == nil || Now() >= end {
+		if f.unit.Sentinel == nil || Now() >= end {
 			return false
 		}
 		if Now() >= began+unitStopDelay { // on a busy machine, only the sentinel's exit status is conclusive
-			f.sentinel.dismiss()
+			f.unit.Dismiss()
 		}
 		time.Sleep(time.Millisecond)
 		f.reap()

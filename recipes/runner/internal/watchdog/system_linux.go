@@ -14,8 +14,6 @@ const (
 	setChildSubreaper = 36
 )
 
-func openPipe(ends []int) error { return syscall.Pipe2(ends, syscall.O_CLOEXEC) }
-
 // leaveOrphansToOwner clears the child subreaper attribute that becomeWatchdog set.
 func leaveOrphansToOwner() { _, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 0, 0) }
 
@@ -71,4 +69,36 @@ func forkAndExit() int {
 		_, _, _ = syscall.RawSyscall6(syscall.SYS_EXIT_GROUP, 0, 0, 0, 0, 0, 0)
 	}
 	return int(pid)
+}
+
+func ioctl(fd int, request uintptr, arg unsafe.Pointer) (ok bool) {
+	_, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(fd), request, uintptr(arg))
+	return errno == 0
+}
+
+// foregroundGroup returns the foreground process group of a terminal, or 0.
+func foregroundGroup(tty int) int {
+	var group int32
+	ioctl(tty, syscall.TIOCGPGRP, unsafe.Pointer(&group))
+	return int(group)
+}
+
+func setForegroundGroup(tty, group int) (ok bool) {
+	id := int32(group)
+	return ioctl(tty, syscall.TIOCSPGRP, unsafe.Pointer(&id))
+}
+
+// saveModes returns the modes of a terminal, or nil.
+func saveModes(tty int) *syscall.Termios {
+	var modes syscall.Termios
+	if !ioctl(tty, syscall.TCGETS, unsafe.Pointer(&modes)) {
+		return nil
+	}
+	return &modes
+}
+
+func restoreModes(tty int, modes *syscall.Termios) {
+	if modes != nil {
+		ioctl(tty, syscall.TCSETS, unsafe.Pointer(modes))
+	}
 }

@@ -16,8 +16,6 @@ const (
 	closeOnExec   = 0
 )
 
-func openPipe(ends []int) error { return syscall.Pipe(ends) }
-
 func leaveOrphansToOwner() {}
 
 // Now returns the time on a clock that all processes share.
@@ -36,6 +34,9 @@ func deadLeader() int { return 0 }
 
 func reapClone(int) {}
 
+// StopsForTerminal returns false, because the answer needs Linux's /proc.
+func StopsForTerminal(int) bool { return false }
+
 func isInOwnUnit(int) bool { return true }
 
 func (f *processTree) members() (all []Process) {
@@ -46,3 +47,17 @@ func (f *processTree) members() (all []Process) {
 	}
 	return all
 }
+
+// foregroundGroup returns the foreground process group of a terminal, or 0.
+func foregroundGroup(tty int) int {
+	group, _ := unix.IoctlGetInt(tty, unix.TIOCGPGRP)
+	return group
+}
+
+func setForegroundGroup(tty, group int) (ok bool) {
+	return unix.IoctlSetPointerInt(tty, unix.TIOCSPGRP, group) == nil
+}
+
+// The watchdog restores terminal modes only on Linux.
+func saveModes(int) *syscall.Termios     { return nil }
+func restoreModes(int, *syscall.Termios) {}

@@ -1,0 +1,24 @@
+// Package sentinel starts signal sentinels: idle child processes that reveal which signals other processes
+// receive, even if those processes catch the signals.
+//
+// A terminal signals a whole process group, so a sentinel in that group sees Ctrl-C, Ctrl-Z and requests for
+// the terminal. A sentinel in its own Unix session sees only signals that are sent to every process, as when
+// systemd stops a unit. A signal stops or terminates the sentinel, and its parent reads the wait status.
+//
+// The watchdog imports this package, so it must not import unicode, strings, bytes, fmt or reflect.
+package sentinel
+
+// OwnSession is the value of [Options].Group that puts a sentinel in a new Unix session.
+const OwnSession = -1
+
+// Options configure [Start].
+type Options struct {
+	Group int // the process group to join, or OwnSession
+	// Env is the sentinel's environment. If it is a job's environment, tools such as Jenkins that find a job
+	// by an environment variable signal the sentinel too.
+	Env []string
+	// ForkName, if set, asks for a sentinel that reports only terminal signals and ignores a SIGINT or
+	// SIGQUIT sent with kill. Such a sentinel is a fork of the caller with this process name, so the caller
+	// should be small. Only Linux supports it; see [Sentinel.ChecksSender].
+	ForkName string
+}

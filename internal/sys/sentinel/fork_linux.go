@@ -1,0 +1,114 @@
+package sentinel
+
+import (
+	"runtime"
+	"syscall"
+	"unsafe"
+)
+
+// canFork reports whether the raw system calls in this file support the architecture.
+const canFork = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
+
+// dismissal tells a fork to exit. It is a real-time signal, so pending standard signals are delivered first.
+const dismissal = syscall.Signal(40)
+
+const (
+	setMask  = 2 // SIG_SETMASK
+	maskSize = 8
+)
+
+// fork holds the system call arguments of a forked sentinel. A shell cannot see who sent a signal, and
+// neither can package os/signal, so the fork calls sigtimedwait itself. It lacks Go's other threads and must
+// not allocate, grow its stack or otherwise enter the runtime.
+type fork struct {
+	parent uintptr
+	name   [16]byte
+
+	all, saved, allButStops, awaited, marker uint64 // signal masks
+
+	zero [4]uint64 // serves as the default signal action and as a timeout of 0
+	info struct {  // siginfo_t
+		_, _, code int32
+		_          [116]byte
+	}
+}
+
+func maskOf(signals ...syscall.Signal) (mask uint64) {
+	for _, s := range signals {
+		mask |= 1 << (s - 1)
+	}
+	return mask
+}
+
+func startFork(o Options) (*Sentinel, error) {
+	f := &fork{
+		parent: uintptr(syscall.Getpid()), all: ^maskOf(), marker: maskOf(relayMarker),
+		allButStops: ^maskOf(syscall.SIGTSTP, syscall.SIGTTIN, syscall.SIGTTOU),
+		awaited:     maskOf(syscall.SIGINT, syscall.SIGQUIT, dismissal),
+	}
+	copy(f.name[:], o.ForkName)
+	pid, errno := f.start()
+	if errno != 0 {
+		return nil, errno
+	}
+	s := &Sentinel{PID: int(pid), input: -1}
+	if err := syscall.Setpgid(s.PID, o.Group); err != nil {
+		_ = syscall.Kill(s.PID, syscall.SIGKILL) // signalling our own child cannot fail
+		_, _ = syscall.Wait4(s.PID, nil, 0, nil) // Go's signal handlers restart the call
+		return nil, err
+	}
+	return s, nil
+}
+
+// start forks with all signals blocked, so that the child never runs Go's handlers. The child shares the
+// descriptor table, because a copy would keep the pipes of jobs open.
+//
+//go:nosplit
+//go:norace
+func (f *fork) start() (pid uintptr, errno syscall.Errno) {
+	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.all)), uintptr(unsafe.Pointer(&f.saved)))
+	pid, _, errno = syscall.RawSyscall6(syscall.SYS_CLONE, syscall.CLONE_FILES|uintptr(syscall.SIGCHLD), 0, 0, 0, 0, 0)
+	if errno == 0 && pid == 0 {
+		call(syscall.SYS_EXIT_GROUP, f.awaitKey(), 0, 0)
+	}
+	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.saved)), 0)
+	return pid, errno
+}
+
+// awaitKey runs in the child and returns its exit code: 128 plus a keyboard signal, or 0 if it was dismissed.
+//
+//go:nosplit
+//go:norace
+func (f *fork) awaitKey() uintptr {
+	call(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0)
+	if call(syscall.SYS_GETPPID, 0, 0, 0) != f.parent {
+		return 0
+	}
+	call(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&f.name)), 0)
+	for s := syscall.SIGTSTP; s <= syscall.SIGTTOU; s++ {
+		call(syscall.SYS_RT_SIGACTION, uintptr(s), uintptr(unsafe.Pointer(&f.zero)), 0)
+	}
+	call(syscall.SYS_RT_SIGPROCMASK, setMask, uintptr(unsafe.Pointer(&f.allButStops)), 0)
+	for {
+		switch s := call(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.awaited)), uintptr(unsafe.Pointer(&f.info)), 0); s {
+		case uintptr(dismissal):
+			return 0
+		case uintptr(syscall.SIGINT), uintptr(syscall.SIGQUIT):
+			const sentByKernel = 0x80 // SI_KERNEL
+			marker := call(syscall.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(&f.marker)), 0, uintptr(unsafe.Pointer(&f.zero)))
+			if f.info.code == sentByKernel || marker == uintptr(relayMarker) {
+				return 128 + s
+			}
+		}
+	}
+}
+
+// call makes a system call. The signal calls need the mask size as their fourth argument, and the others
+// ignore it.
+//
+//go:nosplit
+//go:norace
+func call(trap, a, b, c uintptr) uintptr {
+	result, _, _ := syscall.RawSyscall6(trap, a, b, c, maskSize, 0, 0)
+	return result
+}

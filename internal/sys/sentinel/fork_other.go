@@ -1,0 +1,12 @@
+//go:build unix && !linux
+
+package sentinel
+
+import "syscall"
+
+const (
+	canFork   = false
+	dismissal = 0
+)
+
+func startFork(Options) (*Sentinel, error) { return nil, syscall.ENOSYS }

@@ -1,0 +1,155 @@
+//go:build unix
+
+package sentinel
+
+import (
+	"sync"
+	"syscall"
+
+	"github.com/zooctl/zooctl/internal/sys/rawpipe"
+)
+
+// script waits for a line on stdin. It clears TMOUT so that bash does not time out, and traps SIGQUIT to
+// avoid a core file.
+const script = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a shell runs it
+
+// Sentinel is a running signal sentinel. It exits with its parent.
+type Sentinel struct {
+	PID       int
+	input     int // the write end of the shell's stdin, or -1 for a fork
+	dismissed bool
+}
+
+// running holds the PIDs of the sentinels that have not been reaped.
+var running = struct {
+	sync.Mutex
+	pids map[int]bool
+}{pids: map[int]bool{}}
+
+// Is reports whether pid is a sentinel of this process. Code that reaps orphans must skip it.
+func Is(pid int) bool {
+	running.Lock()
+	defer running.Unlock()
+	return running.pids[pid]
+}
+
+// Start starts a sentinel.
+func Start(o Options) (s *Sentinel, err error) {
+	running.Lock()
+	defer running.Unlock()
+	if canFork && o.ForkName != "" {
+		s, err = startFork(o)
+	} else {
+		s, err = startShell(o)
+	}
+	if err == nil {
+		running.pids[s.PID] = true
+	}
+	return s, err
+}
+
+// startShell runs a shell rather than this program, so that 'kill $(pidof zooctl)' is not mistaken for a
+// signal to every process.
+func startShell(o Options) (*Sentinel, error) {
+	ends, err := rawpipe.New()
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = syscall.Close(ends[0]) }()
+	sys := &syscall.SysProcAttr{Setsid: o.Group == OwnSession}
+	if !sys.Setsid && o.Group != syscall.Getpgrp() {
+		sys.Setpgid, sys.Pgid = true, o.Group
+	}
+	const closed = ^uintptr(0)
+	pid, err := syscall.ForkExec("/bin/sh", []string{"sh", "-c", script}, &syscall.ProcAttr{
+		Dir: "/", Env: o.Env, Files: []uintptr{uintptr(ends[0]), closed, closed}, Sys: sys,
+	})
+	if err != nil {
+		_ = syscall.Close(ends[1])
+		return nil, err
+	}
+	return &Sentinel{PID: pid, input: ends[1]}, nil
+}
+
+// ChecksSender reports whether the sentinel can tell a keyboard signal from one sent with kill.
+func (s *Sentinel) ChecksSender() bool { return s != nil && s.input < 0 }
+
+// relayMarker precedes a keyboard signal that is passed on with kill. Programs ignore it by default.
+const relayMarker = syscall.SIGURG
+
+// RelayKey sends a keyboard signal to the caller's process group. A sentinel in that group, which belongs to
+// an outer zooctl, treats it as typed.
+func RelayKey(key syscall.Signal) {
+	_ = syscall.Kill(0, relayMarker) // the group exists
+	_ = syscall.Kill(0, key)
+}
+
+// Dismiss asks the sentinel to exit. Signals that it has already received take effect first.
+func (s *Sentinel) Dismiss() {
+	switch {
+	case s.dismissed:
+	case s.ChecksSender():
+		_ = syscall.Kill(s.PID, dismissal) // signalling our own child cannot fail
+	default:
+		_, _ = syscall.Write(s.input, []byte{'\n'}) // it may have exited
+	}
+	s.dismissed = true
+}
+
+// IsDismissed reports whether Dismiss was called. It returns false for a nil sentinel.
+func (s *Sentinel) IsDismissed() bool { return s != nil && s.dismissed }
+
+// Poll returns the signal that stopped or terminated the sentinel since the last call, or 0. It resumes a
+// stopped sentinel. Once the sentinel has exited, it must not be polled, dismissed or finished.
+func (s *Sentinel) Poll() (seen syscall.Signal, exited bool) { return s.wait(syscall.WNOHANG) }
+
+func (s *Sentinel) wait(options int) (seen syscall.Signal, exited bool) {
+	var status syscall.WaitStatus
+	switch pid, err := syscall.Wait4(s.PID, &status, options|syscall.WUNTRACED, nil); {
+	case err == syscall.EINTR:
+		return s.wait(options)
+	case err != nil: // another part of the program has reaped it
+		return s.Interpret(0)
+	case pid == 0:
+		return 0, false
+	}
+	return s.Interpret(status)
+}
+
+// Interpret is like Poll for a caller that has already collected the sentinel's wait status.
+func (s *Sentinel) Interpret(status syscall.WaitStatus) (seen syscall.Signal, exited bool) {
+	if by, stopped := StoppedBy(status); stopped {
+		_ = syscall.Kill(s.PID, syscall.SIGCONT) // signalling our own child cannot fail
+		return by, false
+	}
+	if s.input >= 0 {
+		_ = syscall.Close(s.input)
+	}
+	running.Lock()
+	delete(running.pids, s.PID)
+	running.Unlock()
+	if status.Signaled() {
+		return status.Signal(), true
+	}
+	return syscall.Signal(max(status.ExitStatus()-128, 0)), true
+}
+
+// StoppedBy returns the signal that has stopped a process. On macOS, status.Stopped is false for SIGSTOP.
+func StoppedBy(status syscall.WaitStatus) (s syscall.Signal, stopped bool) {
+	return syscall.Signal(status >> 8 & 0xff), status&0xff == 0x7f
+}
+
+// Finish makes the sentinel exit and waits for it. If a signal terminated the sentinel first, Finish returns
+// that signal. Otherwise, and for a nil sentinel, it returns 0.
+func (s *Sentinel) Finish() syscall.Signal {
+	if s == nil {
+		return 0
+	}
+	s.Dismiss()
+	_ = syscall.Kill(s.PID, syscall.SIGCONT) // signalling our own child cannot fail
+	for {
+		if seen, exited := s.wait(0); exited {
+			return seen
+		}
+	}
+}

@@ -1,0 +1,26 @@
+//go:build unix
+
+package watchdog
+
+import (
+	"os/signal"
+	"slices"
+	"syscall"
+)
+
+// returnTerminal gives the terminal back to the process group of an owner that was killed. Otherwise the
+// owner's caller would be suspended at its next read. It does nothing unless the job has the terminal.
+func (f *processTree) returnTerminal() {
+	tty, err := syscall.Open("/dev/tty", syscall.O_RDWR|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return
+	}
+	defer closeAll([]int{tty})
+	signal.Ignore(syscall.SIGTTOU) // the watchdog is in the background, and no further job can inherit this
+	group := foregroundGroup(tty)
+	ofJob := group == f.group || group == f.mainPID || slices.ContainsFunc(f.members(), func(p Process) bool { return p.Group == group })
+	if ofJob && setForegroundGroup(tty, f.ownerGroup) {
+		restoreModes(tty, f.modes)
+		_ = syscall.Kill(-f.ownerGroup, syscall.SIGCONT) // the caller may already have tried to read
+	}
+}

@@ -1,0 +1,75 @@
+//go:build unix
+
+package runner
+
+import (
+	"os"
+	"os/signal"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+const notSuspended = "not stopped: a stopped command would lose its lock"
+
+var (
+	leasedJobs     atomic.Int32 // jobs that run under a lease, which suspending this program would lose
+	forwardingRuns atomic.Int32 // runs that handle signals, including SIGTSTP, themselves
+)
+
+// betweenJobs is how long a worker still counts as busy after a job. It holds a claim while it records one
+// result and starts the next job.
+const betweenJobs = time.Second
+
+// suspension is the state of the SIGTSTP handler for parallel jobs.
+var suspension struct {
+	sync.Mutex // held while this program suspends itself, so that no job starts meanwhile
+
+	handled   bool
+	busyUntil time.Time
+	onMessage func(string)
+}
+
+// preventSuspension keeps Ctrl-Z from suspending this program until allow is called.
+func (r *run) preventSuspension() (allow func()) {
+	suspension.Lock()
+	defer suspension.Unlock()
+	leasedJobs.Add(1)
+	suspension.onMessage = r.OnMessage
+	mayHandle := r.JobControl || r.SuspendSignals != nil // other callers may have their own handler
+	if r.IgnoreSignals && mayHandle && !suspension.handled && !isIgnored(syscall.SIGTSTP) {
+		suspension.handled = true
+		received := make(chan os.Signal, 1)
+		signal.Notify(received, syscall.SIGTSTP)
+		go func(jobControl bool) { // lasts as long as the program, because Go cannot restore the signal's default action
+			for range received {
+				handleSuspend(jobControl)
+			}
+		}(r.JobControl)
+	}
+	return func() {
+		suspension.Lock()
+		defer suspension.Unlock()
+		suspension.busyUntil = time.Now().Add(betweenJobs)
+		leasedJobs.Add(-1)
+	}
+}
+
+// handleSuspend refuses SIGTSTP while there is work. Otherwise it suspends this program, if jobControl is set.
+func handleSuspend(jobControl bool) {
+	if forwardingRuns.Load() > 0 {
+		return
+	}
+	suspension.Lock()
+	busy, onMessage := leasedJobs.Load() > 0 || time.Now().Before(suspension.busyUntil), suspension.onMessage
+	if !busy && jobControl {
+		stopSelf()
+	}
+	suspension.Unlock()
+	if busy {
+		if continuePipeline(); onMessage != nil {
+			onMessage(notSuspended)
+		}
+	}
+}
