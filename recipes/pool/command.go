@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/recipes/internal/job"
 	"github.com/zooctl/zooctl/recipes/runner"
 )
@@ -46,6 +47,9 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 		}
 		r := try.Run(ctx)
 		e := Ending{Code: r.Code, Why: r.Why, Err: r.Err}
+		if r.Verdict == job.Interrupted {
+			e.Err = errtext.New(context.Canceled, "%s", r.Why) // Work gives the task back and returns nil
+		}
 		e.Output, e.Cut = out.bytes()
 		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {
 			e.Why += ": " + line

@@ -123,6 +123,8 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	if err != nil {
 		return err
 	}
+	ctx, release := job.DetectStop(ctx, opts.Drain)
+	defer release()
 	work, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	active, retire := context.WithCancelCause(work)

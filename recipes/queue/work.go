@@ -63,7 +63,8 @@ type WorkOptions struct {
 // Work runs a command for each item, with the item on stdin, until the queue is drained or WorkOptions.Stop
 // is closed. The command's exit code determines what happens to the item: 0 deletes it, 75 postpones it, 65
 // makes it a dead letter, and any other code is a failed attempt. When ctx is done, Work terminates the
-// commands and releases their items.
+// commands and releases their items. An attempt does not count if Stop is closed because of a signal that
+// also made the command fail.
 //
 // A worker leaves the retries of its failed items to other workers, if there are any, and backs off if the
 // items succeed there. If the command cannot start, or fails after the reader of its output has gone away,
@@ -106,6 +107,8 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	w.node = node
 	w.session, w.lose = context.WithCancelCause(context.Background())
 	defer w.lose(nil)
+	ctx, release := job.DetectStop(ctx, o.Stop)
+	defer release()
 	err = w.work(ctx)
 	if lost := context.Cause(w.session); lost != nil {
 		return lost
@@ -295,6 +298,8 @@ func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) 
 		// loss.
 		w.notify("%s is given back: its command was ended while the session was in doubt", i.Name)
 		return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, 0) })
+	case job.Interrupted:
+		w.notify("%s is given back: %s", i.Name, r.Why)
 	case job.WorkerFault:
 		w.notify("%s is given back, and this worker takes no more: %v", i.Name, r.Err)
 	}

@@ -118,6 +118,8 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 	} else if t.Messages != nil {
 		cmd.Stderr = t.Messages
 	}
+	stop, began := stopDetectorOf(ctx), time.Now()
+	stop.prepare()
 	out, err := t.runThrottled(ctx, cmd)
 	switch {
 	case out.Lost, errors.Is(err, runner.ErrNoLease):
@@ -134,6 +136,8 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return Result{Verdict: WorkerFault, Code: codeCannotRun, Why: err.Error(), Err: err}
 	case out.Code == 0:
 		return Result{Verdict: Done, Ran: true}
+	case out.Code != CodeLater && stop.interrupted(ctx, out, time.Since(began)):
+		return Result{Verdict: Interrupted, Code: out.Code, Why: "the command was stopped together with the worker"}
 	case VerdictOf(out.Code) == Failed && (pipe.ReaderIsGone(cmd.Stdout) || pipe.ReaderIsGone(t.Command.Stderr)):
 		return Result{Verdict: WorkerFault, Code: out.Code, Why: errNoReader.Error(), Err: errNoReader}
 	case out.Signal != 0:

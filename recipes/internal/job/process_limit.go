@@ -55,6 +55,7 @@ func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 		if processes.release(full); !full {
 			return out, err
 		}
+		stopDetectorOf(ctx).close() // its sentinel takes the place of a command
 		processes.warnOnce.Do(func() { explainLimit(cmd) })
 	}
 }

@@ -12,6 +12,7 @@ const (
 	LeaseLost                  // the work passes to another worker
 	Cancelled                  // the caller canceled the command
 	WorkerFault                // this worker is unable to work; the attempt does not count
+	Interrupted                // the signal that stops the worker also reached the command; the attempt does not count
 )
 
 // Exit codes with a special meaning: EX_DATAERR and EX_TEMPFAIL from sysexits.h.

@@ -1,0 +1,115 @@
+package job
+
+import (
+	"context"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/zooctl/zooctl/internal/await"
+	"github.com/zooctl/zooctl/internal/sys/sentinel"
+	"github.com/zooctl/zooctl/recipes/runner"
+)
+
+// signalSpread is the time allowed for a sender such as systemd to signal all processes of a unit.
+const signalSpread = 200 * time.Millisecond
+
+// stopDelay is the time allowed for a worker to react to a signal that has already reached its command.
+const stopDelay = time.Second
+
+// stopDetector determines whether the signal that stops a worker also reached its commands. A command may
+// catch the signal and exit with any code, so the worker keeps one signal sentinel. The methods of a nil
+// detector do nothing.
+type stopDetector struct {
+	stopping <-chan struct{}
+
+	mu        sync.Mutex
+	sentinel  *sentinel.Sentinel
+	signalled bool // a signal has terminated a sentinel
+	closed    bool
+}
+
+type stopDetectorKey struct{}
+
+// DetectStop returns a context for a worker's attempts. stopping must be closed when the worker is told to
+// stop. An attempt that fails because the same signal reached its command is then [Interrupted]. The worker
+// must call release after its last attempt.
+func DetectStop(ctx context.Context, stopping <-chan struct{}) (_ context.Context, release func()) {
+	if stopping == nil {
+		return ctx, func() {}
+	}
+	d := &stopDetector{stopping: stopping}
+	return context.WithValue(ctx, stopDetectorKey{}, d), d.close
+}
+
+func stopDetectorOf(ctx context.Context) *stopDetector {
+	d, _ := ctx.Value(stopDetectorKey{}).(*stopDetector)
+	return d
+}
+
+// prepare starts the sentinel unless it is running.
+func (d *stopDetector) prepare() {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.sentinel == nil {
+		d.replaceSentinel()
+	}
+}
+
+// close stops the sentinel for good. From then on only exit statuses reveal a signal.
+func (d *stopDetector) close() {
+	if d == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.closed = true
+	d.replaceSentinel()
+}
+
+// replaceSentinel updates d.signalled. On a busy machine a signalled process can take long to exit, so only
+// waiting for the sentinel is conclusive. Its successor starts first, to leave no gap.
+func (d *stopDetector) replaceSentinel() {
+	old := d.sentinel
+	if d.sentinel = nil; !d.closed {
+		d.sentinel, _ = sentinel.Start(sentinel.Options{Group: sentinel.OwnSession, Env: os.Environ()})
+		d.closed = d.sentinel == nil
+	}
+	d.signalled = old.Finish() != 0 || d.signalled
+}
+
+// interrupted reports whether the worker's stop signal reached a command that failed after running for the
+// given time. The sender may signal the worker, the sentinel and the command in any order.
+func (d *stopDetector) interrupted(ctx context.Context, out runner.Outcome, ran time.Duration) bool {
+	if d == nil {
+		return false
+	}
+	stopSignals := []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP, syscall.SIGQUIT}
+	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
+		return d.stopsWithin(stopDelay)
+	}
+	if d.stopsWithin(min(ran/20, signalSpread)) { // ordinary failures are slowed down by at most 5%
+		await.Pause(ctx, signalSpread)
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.signalled {
+		d.replaceSentinel()
+	}
+	d.signalled = d.signalled && d.stopsWithin(stopDelay) // otherwise only the sentinel was signalled
+	return d.signalled
+}
+
+func (d *stopDetector) stopsWithin(limit time.Duration) bool {
+	select {
+	case <-d.stopping:
+		return true
+	case <-time.After(limit):
+		return false
+	}
+}
