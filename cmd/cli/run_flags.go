@@ -20,9 +20,14 @@ func (a *App) RunFlags(cmd *cobra.Command) {
 	r.Grace = Duration(runner.DefaultGrace)
 	flags.Var(&r.Grace, "grace", "`TIME`: the time between SIGTERM and SIGKILL, and for leftovers to finish")
 	flags.Var(spec.OneOf(&r.options.OnSuspend, "wait", "stop", "term"), "on-suspend", "`wait|stop|term`: what the job does while the session is in doubt")
-	flags.Var(spec.OneOf(&r.options.Survivors, "warn", "wait", "kill", "leave"), "leftovers", "`warn|wait|kill|leave`: what happens to processes that outlive CMD")
+	LeftoversFlag(a, cmd)
 	flags.BoolVar(&r.options.NoGuard, "no-guard", false, "start no watchdog")
 	flags.Var(&r.options.Status, "status-fd", "write a line of JSON to file descriptor `N` for each event: waiting, acquired, suspended, resumed, lost, released")
+}
+
+// LeftoversFlag adds --leftovers to a command that runs a program. [Child] applies it.
+func LeftoversFlag(a *App, cmd *cobra.Command) {
+	cmd.Flags().Var(spec.OneOf(&a.Line.Running.options.Survivors, "warn", "wait", "kill", "leave"), "leftovers", "`warn|wait|kill|leave`: what happens to processes that outlive the command")
 }
 
 // NotifyStatus writes an event about path to --status-fd.

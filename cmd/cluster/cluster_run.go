@@ -80,6 +80,7 @@ Apache's servers are only killed and paused.`,
 	addSpecFlags(a, cmd, &wanted)
 	cmd.Flags().BoolVar(&wanted.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
 	faults.addTo(cmd)
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 

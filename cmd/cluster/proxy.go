@@ -83,6 +83,7 @@ Exit codes:
 	f.StringArrayVar(&p.ruleTexts, "fault", nil, "`RULE`: disturb the requests that match; may be repeated")
 	f.Uint64Var(&p.seed, "fault-seed", 0, "`N`: the seed from which rules with P% choose their requests (default: $"+fault.SeedVariable+", or random)")
 	f.BoolVar(&p.requireFaults, "require-faults", false, "fail if a rule has never fired, since the run has then not tested it")
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 

@@ -30,7 +30,7 @@ import (
 const editAsFile hints.Hint = "`zooctl get {path} > FILE` and `zooctl set {path} --file FILE` keep every byte"
 
 func newEdit(a *cli.App) *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "edit PATH",
 		Short: "Edit the data of a znode in an editor",
 		Long: `Change the value of a znode in $VISUAL, $EDITOR or vi.
@@ -79,6 +79,8 @@ each of these cases it keeps your text in a file, and names the file.`,
 			return err
 		},
 	}
+	cli.LeftoversFlag(a, cmd)
+	return cmd
 }
 
 // editBuffer is a znode value prepared for editing.

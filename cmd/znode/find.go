@@ -107,6 +107,7 @@ CMD fails, and exits with the last failure's status.`,
 	cmd.Flags().IntVar(&w.limit, "limit", 0, "stop after `N` znodes")
 	addSync(cmd)
 	spec.RateFlag(cmd)
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 

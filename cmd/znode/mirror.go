@@ -104,6 +104,7 @@ Exit codes:
 	cmd.Flags().Var((*fileMode)(&m.copy.Mode), "mode", "give files the octal `MODE`, and folders one that fits")
 	m.react.add(cmd)
 	spec.RateFlag(cmd)
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 

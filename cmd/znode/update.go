@@ -74,6 +74,7 @@ and exits with 65.`,
 		},
 	}
 	cmd.Flags().StringArrayVar(&fields, "field", nil, "`NAME=VALUE`: set one field of a JSON value: .a.b, .servers[0] or .\"a b\"; VALUE is JSON, or else a string; may be repeated")
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 
