@@ -156,7 +156,8 @@ With --line-buffer, --group or --prefix, output that must wait goes to a tempora
 --prefix shows the first KiB of the item.
 
 After the first SIGTERM or SIGINT, a worker takes nothing new, waits for its commands, and exits with 0.
-The second signal ends the commands.`
+The second signal ends the commands. If a signal also reaches CMD and makes it fail, as when systemd
+stops a whole unit, the attempt does not count.`
 
 const outputHelp = `Every command prints for people on a terminal, for scripts in a pipe, and JSON or YAML with -o.
 
