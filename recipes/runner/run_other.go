@@ -15,6 +15,9 @@ func Run(context.Context, Command, Lease) (Outcome, error) { return Outcome{}, E
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return false }
 
+// DismissGuard does nothing.
+func DismissGuard(*ops.Conn) {}
+
 // PrepareGuard does nothing.
 func PrepareGuard() (stop func()) { return func() {} }
 

@@ -19,6 +19,9 @@ import (
 // Supported reports whether Run can run commands under a lease on this system.
 func Supported() bool { return false }
 
+// DismissGuard does nothing.
+func DismissGuard(*ops.Conn) {}
+
 // PrepareGuard does nothing.
 func PrepareGuard() (stop func()) { return func() {} }
 

@@ -34,6 +34,7 @@ type watchdogPool struct {
 
 	// These are protected by pools.mu.
 	idle     []*watchdogProcess
+	exiting  []*watchdogProcess // killed by DismissGuard and not yet reaped
 	busy     int
 	ended    bool // the session has ended
 	orphaned int  // number of jobs whose watchdog was killed
@@ -60,6 +61,17 @@ func Guard(c *ops.Conn) error {
 		p.giveBack(g)
 	}
 	return err
+}
+
+// DismissGuard kills a session's idle watchdog without waiting for it, so that it exits while the caller
+// closes the session. Call it only when the session holds no more locks.
+func DismissGuard(c *ops.Conn) {
+	pools.mu.Lock()
+	defer pools.mu.Unlock()
+	if p := pools.all[c]; p != nil && p.busy == 0 {
+		killAll(p.idle)
+		p.idle, p.exiting = nil, append(p.exiting, p.idle...)
+	}
 }
 
 // borrowWatchdog returns an idle watchdog. The caller must pass it to giveBack or discard.
@@ -294,7 +306,7 @@ func (p *watchdogPool) update(change func()) {
 	change()
 	var needless []*watchdogProcess
 	if p.ended {
-		needless, p.idle = p.idle, nil
+		needless, p.idle, p.exiting = append(p.idle, p.exiting...), nil, nil
 	}
 	last := p.ended && p.busy == 0 && pools.all[p.conn] == p
 	if last {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zooctl/zooctl/internal/sys/ownprocess"
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
@@ -33,7 +34,11 @@ func PrepareGuard() (stop func()) {
 	if !spare.CompareAndSwap(nil, s) {
 		return func() {}
 	}
-	go s.started() //nolint:errcheck // its session or stop waits for it
+	if hasLowProcessLimit() { // otherwise Guard does this while the watchdog starts
+		ownprocess.ReserveThreads()
+	}
+	// With one processor, a goroutine would start the watchdog only once the caller blocks.
+	_, _ = s.started() // claim and stop handle a failure
 	return func() {
 		if !spare.CompareAndSwap(s, nil) {
 			return

@@ -179,12 +179,17 @@ func (g *watchdogProcess) isAlive() bool {
 
 // stopAll stops watchdogs in parallel.
 func stopAll(watchdogs []*watchdogProcess) {
-	for _, g := range watchdogs {
-		if !g.isSlot {
-			_ = syscall.Kill(g.pid, syscall.SIGKILL)
-		}
-	}
+	killAll(watchdogs)
 	for _, g := range watchdogs {
 		g.stop()
+	}
+}
+
+// killAll kills watchdogs without waiting for them. It skips slots, whose watchdog is shared.
+func killAll(watchdogs []*watchdogProcess) {
+	for _, g := range watchdogs {
+		if !g.isSlot {
+			_ = syscall.Kill(g.pid, syscall.SIGKILL) // it may have exited
+		}
 	}
 }

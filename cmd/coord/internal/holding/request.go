@@ -69,6 +69,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 		case out.Lost:
 			ready("lost")
 		case !errors.Is(err, runner.ErrNoLease):
+			runner.DismissGuard(conn)
 			c.OnEvent(runner.EventReleased, path)
 		}
 		return err
