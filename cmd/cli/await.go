@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/subprocess"
 	"github.com/zooctl/zooctl/internal/text/errtext"
 	"github.com/zooctl/zooctl/internal/zk/cleanup"
 	"github.com/zooctl/zooctl/internal/zk/session"
@@ -83,6 +84,9 @@ func TimeoutCause(ctx context.Context, err error) error {
 // StartGuard starts a watchdog process that closes the session if zooctl is killed, so that waiters proceed
 // immediately instead of after the session timeout.
 func (a *App) StartGuard(conn *ops.Conn) {
+	if !a.Shell.InShell { // the threads that the runner reserves are enough for only one processor
+		subprocess.UseOneProcessor()
+	}
 	if a.Line.Running.options.NoGuard {
 		return
 	}
