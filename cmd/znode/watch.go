@@ -93,6 +93,7 @@ Exit codes:
 	spec.Ignored(f, "follow", "f") // as in tail -f
 	w.react.add(cmd)
 	spec.RateFlag(cmd)
+	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
 
