@@ -65,8 +65,8 @@ func (r *run) launch(job watchdog.Job) error {
 	if errors.Is(err, errNoWatchdog) { // an idle watchdog may just have been killed
 		err = r.launchWithWatchdog(job)
 	}
-	if r.IgnoreSignals && r.session != nil && isAtProcessLimit(err) {
-		if leasedJobs.Load() > 1 { // prefer fewer jobs with a watchdog to more jobs without
+	if (r.IgnoreSignals || hasLowProcessLimit()) && r.session != nil && isAtProcessLimit(err) {
+		if r.IgnoreSignals && leasedJobs.Load() > 1 { // prefer fewer jobs with a watchdog to more jobs without
 			return syscall.EAGAIN
 		}
 		disableWatchdogs(r.session.Conn())

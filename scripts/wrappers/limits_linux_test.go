@@ -68,6 +68,17 @@ func TestHolderSurvivesAJobAtTheProcessLimit(t *testing.T) {
 		done`, 200_000_000+os.Getpid()*10))
 }
 
+// At some of these limits the watchdog fits, but leaves no room for the job.
+func TestHolderRunsItsJobAtALowProcessLimit(t *testing.T) {
+	s := newScene(t, ensemble(t))
+	t.Parallel()
+	s.run(fmt.Sprintf(`cp zooctl copy; user=%d
+		for limit in {13..20}; do
+			setpriv --reuid $((++user)) --regid $user --clear-groups prlimit --nproc=$limit bash -c \
+				'GOMAXPROCS=2 exec -a zooctl ./copy lock run $P -- true'
+		done`, 300_000_000+os.Getpid()*10))
+}
+
 // TestFirstProcessOfAContainerReaps: a health check enters the container, and leaves orphans.
 func TestFirstProcessOfAContainerReaps(t *testing.T) {
 	s := newScene(t, ensemble(t))
