@@ -155,6 +155,9 @@ func (a *App) Explain(err error) Problem {
 	}
 	if p.Code == exit.Usage {
 		p.example = a.asTyped(a.exampleFor(err, p))
+		if p.Hint == "" && a.Line.cmd != nil {
+			p.Hint = guess.Sibling(a.Line.cmd).Hint
+		}
 	}
 	p.Hint = a.asTyped(a.Addressed(p.Hint))
 	if p.Code == exit.Usage { // only usage errors: other messages may quote the user's own commands

@@ -59,8 +59,10 @@ func newBarrierEnter(a *cli.App) *cobra.Command {
 	var w cli.WaitFlag
 	var meet barrierFlags
 	cmd := &cobra.Command{
-		Use:   "enter PATH -n N [-w TIME]",
-		Short: "Wait until N processes have arrived",
+		Use:        "enter PATH -n N [-w TIME]",
+		Aliases:    []string{"join", "arrive"},
+		SuggestFor: []string{"wait", "await"},
+		Short:      "Wait until N processes have arrived",
 		Long: `Wait until N processes have arrived, so that they start the next phase of a job
 together.
 

@@ -46,8 +46,9 @@ func newLockHold(a *cli.App) *cobra.Command {
 		}
 	}
 	cmd := &cobra.Command{
-		Use:   "hold PATH --pid PID [-n|--try] [-w TIME]",
-		Short: "Hold a lock for the rest of a script",
+		Use:        "hold PATH --pid PID [-n|--try] [-w TIME]",
+		SuggestFor: []string{"acquire", "take"},
+		Short:      "Hold a lock for the rest of a script",
 		Long: `Take a lock in the middle of a script, and hold it until the script ends.
 
 A background process keeps the lock until process PID ends, however it ends, or until 'lock

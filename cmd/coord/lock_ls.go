@@ -24,9 +24,10 @@ const keepHistory hints.Hint = "`zooctl lock run {path} --history N -- COMMAND` 
 func newLockLs(a *cli.App) *cobra.Command {
 	history := false
 	cmd := &cobra.Command{
-		Use:     "ls PATH [--history]",
-		Aliases: []string{"list"},
-		Short:   "List the holder of a lock, and the waiters",
+		Use:        "ls PATH [--history]",
+		Aliases:    []string{"list", "status", "who", "show", "info", "holder", "holders", "owner", "waiters"},
+		SuggestFor: []string{"get", "history"},
+		Short:      "List the holder of a lock, and the waiters",
 		Long: `Show who holds a lock and who waits for it, in the order of the queue.
 
 Clients choose their names; zooctl uses HOST:PID. -o wide adds the znode and the session. JSON also

@@ -20,8 +20,10 @@ import (
 func newPoolStatus(a *cli.App) *cobra.Command {
 	var follow bool
 	cmd := &cobra.Command{
-		Use:   "status PATH [-f]",
-		Short: "Show the state of a pool and its workers",
+		Use:        "status PATH [-f]",
+		Aliases:    []string{"show", "info"},
+		SuggestFor: []string{"workers"},
+		Short:      "Show the state of a pool and its workers",
 		Long: `Show how far a pool has come, and what each worker is doing.
 
 It counts the tasks in each state, names the dispatcher (leader), and lists each worker's slots,

@@ -22,7 +22,8 @@ func newCp(a *cli.App) *cobra.Command {
 	var noCounters bool
 	cmd := &cobra.Command{
 		Use:        "cp FROM TO",
-		SuggestFor: []string{"copy", "clone", "migrate"},
+		SuggestFor: []string{"clone", "migrate"},
+		Aliases:    []string{"copy"},
 		Short:      "Copy a subtree to another path, ensemble, file or folder",
 		Long: `Copy a subtree, with its data, ACLs and counters, to another path, ensemble, file or
 folder.

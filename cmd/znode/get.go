@@ -23,7 +23,7 @@ import (
 	"github.com/zooctl/zooctl/ops/content"
 )
 
-const separateValues hints.Hint = "`zooctl get -o table {paths}` prints one row for each znode"
+const separateValues hints.Hint = "`zooctl get -o json {paths}` keeps them apart, and `zooctl grep --no-path . {paths}` prints the subtrees line by line"
 
 // znode is a znode with its data in JSON and YAML.
 type znode struct {
@@ -42,7 +42,7 @@ func newGet(a *cli.App) *cobra.Command {
 		Short:      "Print the data of znodes",
 		Long: `Print the values of znodes.
 
-A pipe gets the exact bytes, with nothing between several values; -o table prints a row for each.
+A pipe gets the exact bytes, with nothing between several values; -o json keeps them apart.
 A terminal shows JSON indented, binary data shortened, and control
 bytes escaped. -o json has the Stat, and the value in "data" if it is UTF-8, or else in "data_b64".`,
 		Example: `  zooctl get /app/config

@@ -16,6 +16,7 @@ import (
 const (
 	listCommands hints.Hint = "`zooctl help {group}` lists the commands"
 	readPage     hints.Hint = "see `zooctl help {page}`"
+	inspectPath  hints.Hint = "`zooctl ls {path}` lists its children, and `zooctl get {path}` prints its value"
 	openShell    hints.Hint = "`zooctl --servers {servers} shell` opens a shell on these servers"
 )
 
@@ -52,6 +53,8 @@ func Command(parent *cobra.Command, word string, topics ...Page) Suggestion {
 		list := listCommands.With(strings.Fields(fullName(parent))) + ": " + SubcommandNames(parent)
 		s.Hint = strings.TrimSpace(s.Hint + " " + list)
 		return s
+	case strings.HasPrefix(word, "/"):
+		return Suggestion{Hint: inspectPath.With(word)}
 	case hostAndPort().MatchString(word):
 		return Suggestion{Hint: openShell.With(word)}
 	}
@@ -63,7 +66,7 @@ func subcommand(group *cobra.Command, word string) Suggestion {
 		return Suggestion{"to run a program, put -- between the path and the program;", Example(run, "")}
 	}
 	meant := knownAs(children(group), word)
-	if len(meant) == 0 {
+	if len(meant) == 0 && word != "help" { // the hint names the help page anyway
 		meant = Misspelled(group, word)
 	}
 	if len(meant) == 0 {
@@ -87,7 +90,7 @@ func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion
 		matches = Search(slices.Concat(topics, Pages(root)), word)
 	}
 	var s Suggestion
-	if len(matches) == 0 || !matches[0].IsSubject() { // "tls" is not a misspelling of "ls"
+	if len(matches) == 0 || !matches[0].hasSubjectWord(word) { // "tls" is not a misspelling of "ls"
 		s = didYouMean(root, Misspelled(root, word))
 	}
 	var pages []string
@@ -129,8 +132,8 @@ func Misspelled(parent *cobra.Command, word string) []*cobra.Command {
 	return near
 }
 
-// Sibling suggests a command in the same group that users often mean when they type cmd without arguments,
-// such as 'cluster up' for 'cluster start'.
+// Sibling suggests a command in the same group that users often mean when they type cmd with missing or
+// invalid arguments, such as 'cluster up' for 'cluster start'.
 func Sibling(cmd *cobra.Command) Suggestion {
 	if !cmd.HasParent() || !cmd.Parent().HasParent() {
 		return Suggestion{}

@@ -103,7 +103,8 @@ func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
 		candidates = append(candidates, children(cmd.Parent()))
 	} else if strings.HasPrefix(typed, "--") { // top-level commands use the same letters for unrelated things
 		candidates = append(candidates, slices.DeleteFunc(children(cmd.Parent()), func(c *cobra.Command) bool {
-			return c.GroupID != cmd.GroupID || spec.Of(c).Access > max(spec.Of(cmd).Access, spec.AccessMayWrite)
+			writes := spec.Of(c).Access == spec.AccessWrite
+			return c.GroupID != cmd.GroupID || writes != (spec.Of(cmd).Access == spec.AccessWrite)
 		}))
 	}
 	for _, owners := range candidates {

@@ -76,8 +76,18 @@ func (p Page) score(terms []string) int {
 	return total
 }
 
+// hasSubjectWord reports whether the title or the keywords contain exactly word. A typo may equal a stem, as
+// "sett" does for "settings".
+func (p Page) hasSubjectWord(word string) bool {
+	return slices.Contains(append(splitWords(p.Title), p.Keywords...), strings.ToLower(word))
+}
+
+func splitWords(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
 func stems(text string) []string {
-	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	words := splitWords(text)
 	for i, word := range words {
 		words[i] = stem(word)
 	}

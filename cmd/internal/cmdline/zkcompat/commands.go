@@ -46,7 +46,7 @@ const (
 	putValue            hints.Hint = "did you mean `zooctl set --create PATH VALUE`?"
 	removeZnode         hints.Hint = "did you mean `zooctl rm PATH`?"
 	createExpiring      hints.Hint = "did you mean `zooctl create -e PATH` or `zooctl create --ttl TIME PATH`?"
-	exportTree          hints.Hint = "did you mean `zooctl export PATH`?"
+	exportTree          hints.Hint = "did you mean `zooctl export PATH`? `zooctl import FILE` restores an export"
 	mirrorTree          hints.Hint = "did you mean `zooctl mirror PATH DIR`?"
 	showIdentitiesOfACL hints.Hint = "did you mean `zooctl acl get PATH`? Identities are part of ACLs"
 	readTree            hints.Hint = "did you mean `zooctl ls -R PATH` or `zooctl export PATH`?"

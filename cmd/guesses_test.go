@@ -1,0 +1,143 @@
+package cmd
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/guess"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+)
+
+func TestObviousGuessesAreAccepted(t *testing.T) {
+	t.Parallel()
+	for line, same := range map[string]string{
+		"lock /l -- job":                    "lock run /l -- job",
+		"lock -n /l -- ls":                  "lock run /l --try -- ls",
+		"-z h lock -s -w 5 /a /b -- job -n": "lock run /a /b -z h -s -w 5 -- job -n",
+		"lock /l -c job":                    "lock run /l -c job",
+		"lock --nowait /l -- job --nowait":  "lock run /l --try -- job --nowait",
+		"elect /e --name --name -- job":     "elect run /e --id=--name -- job",
+		"semaphore --limit 3 /s -- job":     "semaphore run /s --permits 3 -- job",
+		"lock status /l":                    "lock ls /l",
+		"elect leader /e":                   "elect who /e",
+		"queue put /q x":                    "queue push /q x",
+		"counter incr /c":                   "counter add /c",
+		"cluster create --nodes=3":          "cluster up -n 3",
+		"--endpoints h ls / --recurse":      "-z h ls / -R",
+		"set /a -- --server":                "set -- /a --server",
+	} {
+		got, out := meaningOf(t, strings.Fields(line))
+		if want, _ := meaningOf(t, strings.Fields(same)); !got.equal(want) || want.command == "" {
+			t.Errorf("%s means %q, want %q\n%s", line, got, want, out)
+		}
+	}
+}
+
+// noEnsemble keeps a line that is accepted by mistake from reaching any server.
+var noEnsemble = map[string]string{"ZOOCTL_CONTEXT": "missing"}
+
+func TestWrongGuessesShowWhatToType(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"lock try /l -- job":       "did you mean 'run --try'?",
+		"lock /l run -- job":       "example: zooctl lock run ",
+		"lock /l /bin/job":         "put -- between",
+		"lock -n /l job":           "-n belongs to 'lock run'",
+		"lock /l --tyr 1 -- job":   "did you mean '--try'?",
+		"lock xyzzy":               "ask, break, check,",
+		"cluster delete":           "did you mean 'down'?",
+		"cluster start":            "did you mean 'cluster up'",
+		"cluster start -n 3":       "-n belongs to 'cluster up'",
+		"barrier wait /b -n 3":     "-n belongs to 'barrier enter'\nhint: example: zooctl barrier enter ",
+		"set /a x --ttl 1m":        "--ttl belongs to 'create'",
+		"create /a --data x":       "example: zooctl create ",
+		"lock help":                "hint: 'zooctl help lock'",
+		"queue get /q":             "did you mean 'peek' or 'pop'?",
+		"rm --recurse /a":          "did you mean '--recursive'?",
+		"backup /app":              "example: zooctl export ",
+		"dump":                     "did you mean 'export'?",
+		"restore --typo":           "did you mean 'import'?",
+		"unlock /l":                "'lock release'",
+		"tls":                      "hint: see 'zooctl help auth'",
+		"ls --limit x":             "run 'zooctl help ls' for usage\nhint: example: zooctl ls ",
+		"pool submit /p x --after": "example: zooctl pool submit /jobs video.webm --after render",
+	} {
+		if status, out := runLine(t, noEnsemble, strings.Fields(line)...); status != exit.Usage || !strings.Contains(out, want) {
+			t.Errorf("%s: exit %d, want a usage error with %q:\n%s", line, status, want, out)
+		}
+	}
+}
+
+func TestHelpSearchesItsPages(t *testing.T) {
+	t.Parallel()
+	for query, page := range map[string]string{
+		"backup": "export", "restore": "import", "TLS": "auth", "kerberos": "auth", "wildcards": "patterns", "ttl": "create",
+		"leader election": "elect",
+	} {
+		if status, out := runLine(t, nil, strings.Fields("help "+query)...); status != 0 || !strings.Contains(out, "'zooctl help "+page+"'") {
+			t.Errorf("help %s: exit %d, want the page %s:\n%s", query, status, page, out)
+		}
+	}
+}
+
+func TestValueWithADashGetsAHintAndIsNotEchoed(t *testing.T) {
+	t.Parallel()
+	for _, command := range []string{"set", "create", "queue push", "pool submit"} {
+		for _, value := range []string{
+			"-----BEGIN KEY-----\nhush\n", "---\na: hush", "-- hush", "--x9Zq7hush", "--a b hush", "--key=hush", "--=hush", "-Xmx2g hush", "-very hush",
+			"-pw-hush", "-oh hush", "- hush", "-éhush",
+		} {
+			status, out := runLine(t, noEnsemble, append(strings.Fields(command), "/a", value)...)
+			if status != exit.Usage || strings.Contains(out, "hush") || !strings.Contains(out, command+" PATH -- VALUE") {
+				t.Errorf("%s /a %q: exit %d: %s", command, value, status, out)
+			}
+		}
+	}
+}
+
+func TestEveryCommandHasAnExampleForUsageErrors(t *testing.T) {
+	t.Parallel()
+	each(Tree(), func(c *cobra.Command) {
+		if !c.Hidden && guess.Example(c, "") == "" {
+			t.Errorf("no example of %s runs it", cli.CommandName(c))
+		}
+	})
+}
+
+func TestAliasesAreUniqueAndHarmless(t *testing.T) {
+	t.Parallel()
+	seen := map[string]bool{}
+	for all := slices.Clone(Tree().Commands()); len(all) > 0; all = append(all[1:], all[0].Commands()...) {
+		c := all[0]
+		keepsData := c.Flags().Lookup("overwrite") != nil // unless that flag is given
+		if len(c.Aliases) > 0 && !keepsData && spec.Has(c, spec.Gated|spec.Deletes|spec.ChangesFiles) {
+			t.Errorf("%s can delete or overwrite data: move its aliases to SuggestFor", c.CommandPath())
+		}
+		for _, name := range append([]string{c.Name()}, c.Aliases...) {
+			if name = c.Parent().CommandPath() + " " + name; seen[name] {
+				t.Errorf("%s names two commands", name)
+			}
+			seen[name] = true
+		}
+	}
+}
+
+func FuzzGuessesLeaveValidLinesAlone(f *testing.F) {
+	for _, line := range []string{"lock -n /l -- job", "lock run /l --id --name -- job --read", "--server h ls", "-- lock /l", "lock  --"} {
+		f.Add(line)
+	}
+	root := Tree()
+	f.Fuzz(func(t *testing.T, line string) {
+		words := strings.Split(line, " ")
+		plain, got := token.Read(root, words), guess.Read(root, words)
+		if plain.UnknownWord() == "" && !spec.Has(plain.Command, spec.Group) && !slices.Equal(got.Words, words) {
+			t.Errorf("%q became %q", words, got.Words)
+		}
+	})
+}
