@@ -2,7 +2,10 @@ package mirror
 
 import (
 	"os"
+	"slices"
 	"strings"
+
+	"github.com/zooctl/zooctl/ops"
 )
 
 // sourceMark is the prefix of the manifest entry that stores [Options.Source]. Older releases preserve such
@@ -36,7 +39,7 @@ func SetSource(dir, source string) error {
 	}
 	defer func() { _ = root.Close() }() // nothing to flush
 	written, listed, err := openManifest(root)
-	if err != nil || !listed || written.source() == source {
+	if err != nil || !listed || includesSource(written.source(), source) {
 		return err
 	}
 	defer written.close()
@@ -58,11 +61,24 @@ func (l *manifest) source() string {
 // setSource replaces the recorded source. An empty source is ignored.
 func (l *manifest) setSource(source string) error {
 	old := l.source()
-	if source == "" || source == old {
+	if source == "" || includesSource(old, source) {
 		return nil
 	}
 	if err := l.remove(sourceMark + old); err != nil {
 		return err
 	}
 	return l.add(sourceMark + source)
+}
+
+// includesSource reports whether source adds nothing to the recorded connection string: it has the same chroot
+// and no other server. Rewriting the record would then only show up as a change in git or rsync.
+func includesSource(recorded, source string) bool {
+	known, knownChroot, errRecorded := ops.ParseServers(recorded)
+	servers, chroot, errSource := ops.ParseServers(source)
+	if errRecorded != nil || errSource != nil {
+		return recorded == source
+	}
+	return chroot == knownChroot && !slices.ContainsFunc(servers, func(server string) bool {
+		return !slices.ContainsFunc(known, func(other string) bool { return strings.EqualFold(server, other) })
+	})
 }
