@@ -21,6 +21,7 @@ func Env(a *cli.App, cmd *cobra.Command) *location.Env {
 		Names: appAdapter{a, cmd}, Home: appAdapter{a, cmd}, Command: cli.CommandName(cmd), In: input.Reader(cmd.Context(), a.In),
 		StateDir: a.Dirs().State,
 		Notice:   func(message string) { a.Notice(a.Addressed(message)) },
+		Warn:     a.Warn,
 		Progress: func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
 	}
 	if flag := cmd.Flags().Lookup("at"); flag != nil {

@@ -43,6 +43,7 @@ type Env struct {
 	In       io.Reader
 	StateDir string // directory for persistent state; may be ""
 	Notice   func(message string)
+	Warn     func(message string) // like Notice, but --quiet does not hide it
 	Progress func(phase string, total int) mutation.Bar
 
 	At         datadir.Point // point in time at which data directories are read

@@ -124,6 +124,7 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		_ = file.Close() // it was only read
 		return nil, nil, explain(err)
 	}
+	e.warnOfUTF16(name, file)
 	t.Explain = explain
 	return t, func() { _ = file.Close() }, nil
 }
