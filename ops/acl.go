@@ -9,6 +9,18 @@ import (
 // ACL is one entry of a znode's access control list. [ParseACL] reads one from text.
 type ACL = wire.ACL
 
+// aclReply decodes every getACL reply. ClickHouse Keeper reports an empty list for an open znode, which
+// aclReply turns into the equivalent ZooKeeper entry.
+type aclReply struct{ wire.GetACLResponse }
+
+// Decode reads the record.
+func (r *aclReply) Decode(d *wire.Decoder) {
+	r.GetACLResponse.Decode(d)
+	if len(r.ACL) == 0 {
+		r.ACL = wire.WorldACL()
+	}
+}
+
 // ACL returns the access control list of a znode. Its version is [Stat.Aversion]. Servers hide
 // the password hashes of digest entries from clients without ADMIN permission: such an id ends
 // with ":x".
@@ -16,7 +28,7 @@ func (c *Conn) ACL(ctx context.Context, path string) ([]ACL, Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, Stat{}, wrapError("acl get", path, err)
 	}
-	var r wire.GetACLResponse
+	var r aclReply
 	err := c.doAndDecode(ctx, "acl get", wire.OpGetACL, path, &wire.PathRequest{Path: addChroot(c.cfg.Chroot, path)}, &r)
 	return r.ACL, statOf(&r.Stat), err
 }

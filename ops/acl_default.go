@@ -2,6 +2,7 @@ package ops
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -78,7 +79,11 @@ func (a *aclResolver) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.Mult
 				return nil, err
 			}
 			if op.OpenACL != nil && slices.Equal(op.Create.ACL, wire.WorldACL()) {
-				op.Create.ACL = op.OpenACL
+				if err := a.c.CheckACL(ctx, op.OpenACL); err == nil {
+					op.Create.ACL = op.OpenACL
+				} else if !errors.Is(err, ErrInvalidACL) {
+					return nil, err
+				}
 			}
 		}
 		if path := op.Create.Path; isCreate(op.Op) && !isSequential(*op) && a.recipe.aclSource(path) == "" {

@@ -38,7 +38,7 @@ func aclRequest(full string) request {
 
 // pathACLOf interprets the answer to an aclRequest.
 func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
-	var r wire.GetACLResponse
+	var r aclReply
 	if err == nil {
 		err = decode(body, &r)
 	}
@@ -47,10 +47,10 @@ func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
 		return pathACL{missing: true}, nil
 	case errors.Is(err, ErrNoAuth):
 		return pathACL{partial: true}, nil
-	case err != nil && !errors.Is(err, ErrUnsupported):
-		return pathACL{}, err
-	case len(r.ACL) == 0: // ClickHouse Keeper stores no entry for an open znode
+	case errors.Is(err, ErrUnsupported):
 		return pathACL{entries: wire.WorldACL()}, nil
+	case err != nil:
+		return pathACL{}, err
 	}
 	entries, complete := withHashes(r.ACL, slices.Concat(c.Identities(), c.cfg.DefaultACL))
 	return pathACL{entries: entries, partial: !complete}, nil

@@ -127,7 +127,7 @@ func (v *Visit) store(op wire.Op, body []byte) error {
 		r.Decode(&d)
 		v.Data, v.Stat = r.Data, statOf(&r.Stat)
 	case wire.OpGetACL:
-		var r wire.GetACLResponse
+		var r aclReply
 		r.Decode(&d)
 		v.ACL = r.ACL
 		if !v.hasStat() {

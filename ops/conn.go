@@ -214,6 +214,9 @@ func (c *Conn) Close() error {
 			_, err = s.roundTrip(ctx, request{op: wire.OpCloseSession})
 		}
 		cancel()
+		if errors.Is(err, errDisconnected) && c.IsClickHouseKeeper() { // Keeper hangs up instead of replying
+			err = nil
+		}
 	}
 	c.markEnded(ErrClosed)
 	if first {

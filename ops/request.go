@@ -137,6 +137,9 @@ func (c *Conn) encode(ctx context.Context, calls []call) (frames []byte, err err
 		if err := c.require(ctx, k.newestOp()); err != nil {
 			return nil, err
 		}
+		if err := c.checkRequestACLs(ctx, k.body); err != nil {
+			return nil, err
+		}
 		k.xid = firstOwnXid | c.lastXid.Add(1)&(firstOwnXid-1)
 		start := len(frames)
 		h := wire.RequestHeader{Xid: k.xid, Op: k.outgoing.op}

@@ -31,6 +31,9 @@ func (s *zkTransport) record(ctx context.Context, log *dryrun.Log, requests []re
 
 // answer records a write, and returns the body of the reply that a server would give.
 func (r dryRunRecorder) answer(ctx context.Context, req request) ([]byte, error) {
+	if err := r.c.checkRequestACLs(ctx, req.body); err != nil {
+		return nil, err
+	}
 	switch body := req.body.(type) {
 	case *wire.MultiRequest:
 		return r.multi(ctx, body.Ops)

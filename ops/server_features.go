@@ -141,6 +141,14 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	return c.features.knownKind(), err
 }
 
+// DetectServers finds out which kind of server the session uses, unless that is known. Operations do this when
+// they need to, so a failure is not reported. Running it concurrently with another request saves a round trip.
+func (c *Conn) DetectServers(ctx context.Context) { _, _ = c.serverKind(ctx) }
+
+// IsClickHouseKeeper reports whether the servers are known to be ClickHouse Keeper. It sends no request, so
+// it returns false until [Conn.DetectServers] or another operation has detected the kind of server.
+func (c *Conn) IsClickHouseKeeper() bool { return c.features.knownKind() == kindClickHouseKeeper }
+
 func (a *serverFeatures) knownKind() serverKind {
 	a.mu.Lock()
 	defer a.mu.Unlock()

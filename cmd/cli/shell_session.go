@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -42,6 +43,9 @@ func EndSession(ctx context.Context, a *App) (err error) {
 	credentialsOf(a).ForgetAdded(t)
 	for key, conn := range a.Shell.sessionsWith(t) {
 		a.Shell.storeConn(key, nil)
+		detecting, cancel := context.WithTimeout(ctx, 2*time.Second)
+		conn.DetectServers(detecting) // so that Close does not expect a reply from ClickHouse Keeper
+		cancel()
 		err = cmp.Or(err, conn.Close())
 	}
 	return err

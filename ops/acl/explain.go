@@ -2,7 +2,6 @@ package acl
 
 import (
 	"context"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -63,14 +62,6 @@ func permits(znode string, acl []wire.ACL, as []string, actions []action) []Perm
 
 // covers reports whether an entry applies to identity, either directly or through an IP range.
 func covers(e wire.ACL, identity string) bool {
-	if isEntryOf(e, identity) {
-		return true
-	}
-	network, err := netip.ParsePrefix(e.ID)
-	address, isIP := strings.CutPrefix(identity, "ip:")
-	if e.Scheme != "ip" || err != nil || !isIP {
-		return false
-	}
-	addr, err := netip.ParseAddr(address)
-	return err == nil && network.Masked().Contains(addr)
+	scheme, id, _ := strings.Cut(identity, ":")
+	return isEntryOf(e, identity) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: id})
 }

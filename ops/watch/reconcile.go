@@ -167,6 +167,14 @@ func (d *reconciler) change(s readResult, old *node) {
 		return
 	}
 	missed := int(s.Stat.Cversion-was.Cversion) != len(added)+len(removed)
+	if d.conn != nil && d.conn.IsClickHouseKeeper() {
+		// Keeper also counts writes to a child's value in cversion, so only pzxid can reveal a child that was
+		// created and deleted between two reads.
+		missed = len(added)+len(removed) == 0
+		if missed && was.Pzxid == s.Stat.Pzxid {
+			return
+		}
+	}
 	if d.opts.Recursive && (!missed || d.synthetic) {
 		return // the children have events of their own
 	}

@@ -183,7 +183,8 @@ func (v *view) findMissedEvents(ctx context.Context) {
 		lists[v.subpath(given, name)] = &m.tasksSource
 	}
 	for path, s := range lists {
-		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid {
+		// ClickHouse Keeper does not update pzxid when a child is deleted.
+		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid || stat.NumChildren != s.stat.NumChildren {
 			v.invalidate()
 			return
 		}

@@ -78,6 +78,9 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	var t *pushToken
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.c.Prepare(ctx) })
+	if o.Lines {
+		preparing.Go(func() { q.c.DetectServers(ctx) }) // lineACL cannot be used on ClickHouse Keeper
+	}
 	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // an ID's persistent znode already serves as an idempotency token
 		preparing.Go(func() { t = q.createToken(ctx) })
 	}

@@ -13,7 +13,8 @@ func (r Request) IsOld() bool {
 	return !newer(r.Op) && !slices.ContainsFunc(r.Ops, func(m wire.MultiOp) bool { return newer(m.Op) })
 }
 
-// Keeper returns rules that imitate ClickHouse Keeper, with or without its feature multiRead.
+// Keeper returns rules that imitate ClickHouse Keeper, with or without its feature multiRead. The proxies
+// for the servers of one ensemble must share the rules.
 func Keeper(multiRead bool) Rules {
 	own := map[string]string{
 		"/keeper/api_version":   "2",
@@ -23,6 +24,7 @@ func Keeper(multiRead bool) Rules {
 	if multiRead {
 		own["/keeper/feature_flags"] = "\xc0"
 	}
+	store := &keeperStore{childWrites: make(map[string]int32)}
 	return Rules{
 		Connect: func(hello *wire.ConnectRequest) *wire.ConnectResponse { // always open a new session instead of resuming
 			*hello = wire.ConnectRequest{Timeout: hello.Timeout, Password: make([]byte, wire.PasswordLen)}
@@ -32,7 +34,7 @@ func Keeper(multiRead bool) Rules {
 		Request: func(r Request) Fate {
 			switch value, isOwn := own[r.Path]; {
 			case r.Op == wire.OpMultiRead && multiRead:
-				return Fate{Rewrite: func(body []byte) []byte { return toKeeperErrors(body, r.Ops[0].Op) }}
+				return Fate{Rewrite: func(body []byte) []byte { return toKeeperErrors(store.multiReply(r.Ops, body), r.Ops[0].Op) }}
 			case !r.IsOld(), r.Op == wire.OpSetWatches, r.Op == wire.OpSASL:
 				return Fate{Cut: true}
 			case r.Op == wire.OpCloseSession:
@@ -44,7 +46,7 @@ func Keeper(multiRead bool) Rules {
 			case isOwn && r.Op == wire.OpGetData:
 				return Fate{Body: &wire.GetDataResponse{Data: []byte(value)}}
 			}
-			return Fate{}
+			return store.fate(r)
 		},
 	}
 }

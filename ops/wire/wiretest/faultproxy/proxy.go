@@ -23,6 +23,8 @@ type Request struct {
 	Ops  []wire.MultiOp // set for multi and multiRead
 
 	WithWrite bool // pipelined after a write, whose reply may be lost if the connection is cut now
+
+	body []byte // valid until the rule returns
 }
 
 // Fate is a rule's decision about a request. The zero value forwards it unchanged.
@@ -33,6 +35,8 @@ type Fate struct {
 	Cut      bool                // close the connection instead of passing the request on
 	CutReply bool                // close the connection instead of passing the reply on
 	Rewrite  func([]byte) []byte // changes the body of the reply
+
+	instead *relay.Substitute // sent to the server in place of the request
 }
 
 // Rules holds a proxy's callbacks. Each may be nil, and they never run concurrently.
@@ -116,7 +120,7 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
 	if p.rules.Request != nil {
 		frame.Flush() // the rule may block, or act on the server
 	}
-	r, d := Request{Op: frame.Op}, wire.NewDecoder(frame.Body)
+	r, d := Request{Op: frame.Op, body: frame.Body}, wire.NewDecoder(frame.Body)
 	switch frame.Op {
 	case wire.OpCreateSession:
 		return p.connect(&d), nil
@@ -154,7 +158,7 @@ func (f Fate) toRelayFate() relay.Fate {
 	case f.Body != nil:
 		return relay.Fate{Answer: &relay.Answer{Body: f.Body}}
 	}
-	return relay.Fate{}
+	return relay.Fate{Instead: f.instead}
 }
 
 func (p *Proxy) connect(d *wire.Decoder) relay.Fate {

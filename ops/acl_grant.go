@@ -1,0 +1,46 @@
+package ops
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// ACLNames reports whether an ACL entry names an identity, either exactly or through an IP network that
+// contains its address.
+func ACLNames(e ACL, id wire.Identity) bool {
+	if e.Scheme != id.Scheme {
+		return false
+	}
+	if e.Scheme != "ip" || e.ID == id.ID {
+		return e.ID == id.ID
+	}
+	client, err := netip.ParseAddr(id.ID)
+	if err != nil {
+		return false
+	}
+	client = client.Unmap().WithZone("")
+	if network, err := netip.ParsePrefix(e.ID); err == nil {
+		return network.Contains(client)
+	}
+	address, err := netip.ParseAddr(e.ID)
+	return err == nil && address.Unmap() == client
+}
+
+// GrantedPerms returns the permissions that an ACL gives to a session. own comes from [Conn.Identities] and
+// reported from [Conn.WhoAmI]; either may be nil. An auth entry counts as the session's own, because servers
+// replace it with the identities of the session that writes it.
+func GrantedPerms(acl, own []ACL, reported []wire.Identity) (perms wire.Perm) {
+	if slices.ContainsFunc(reported, func(id wire.Identity) bool { return id.Scheme == "super" }) {
+		return wire.PermAll
+	}
+	for _, e := range acl {
+		names := func(id wire.Identity) bool { return ACLNames(e, id) }
+		namesOwn := func(o ACL) bool { return names(wire.Identity{Scheme: o.Scheme, ID: o.ID}) }
+		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(own, namesOwn) || slices.ContainsFunc(reported, names) {
+			perms |= e.Perms
+		}
+	}
+	return perms
+}
