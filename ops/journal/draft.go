@@ -116,21 +116,25 @@ func (d *Draft) Source() *Draft {
 // CancelDeletion removes the recorded deletion of a znode that was not deleted after all.
 func (d *Draft) CancelDeletion(path string) {
 	if d.changes[path].New == nil {
-		if old := d.changes[path].Old; old != nil {
-			d.bytes -= len(old.Data)
-		}
-		delete(d.changes, path)
+		d.remove(path)
 	}
 }
 
+func (d *Draft) remove(path string) {
+	if old := d.changes[path].Old; old != nil {
+		d.bytes -= len(old.Data)
+	}
+	delete(d.changes, path)
+}
+
 // Add adds a change, replacing any earlier change to the same znode. It skips ephemeral znodes, which cannot
-// be restored.
+// be restored, unless only their ACL changes.
 func (d *Draft) Add(c Change) {
 	if d.err != nil {
 		return
 	}
-	delete(d.changes, c.Path)
-	if c.Old != nil && c.Old.isEphemeral() {
+	d.remove(c.Path)
+	if c.Old != nil && c.Old.isEphemeral() && !c.OnlyACL {
 		d.ephemerals = true
 		return
 	}

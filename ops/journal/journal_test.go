@@ -207,8 +207,8 @@ func TestOnlyTheOwnerReadsTheJournal(t *testing.T) {
 func TestWhatIsTooMuchCannotBeUndone(t *testing.T) {
 	var d journal.Draft
 	state := &journal.State{Data: make([]byte, 1<<20), ACL: wire.WorldACL()}
-	for range 64 {
-		d.Add(journal.Change{Path: "/a", Old: state})
+	for i := range 64 {
+		d.Add(journal.Change{Path: fmt.Sprint("/a", i), Old: state})
 	}
 	if d.Err() != nil {
 		t.Fatal(d.Err())

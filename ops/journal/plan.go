@@ -37,6 +37,7 @@ type Step struct {
 
 	now, want      *State
 	parent         bool // see Change.Parent
+	onlyACL        bool // see Change.OnlyACL
 	hasPlaceholder bool // the znode has gained a placeholder child, which is deleted with it
 }
 
@@ -46,14 +47,10 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
 	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // a file may repeat a znode
-	paths := make([]string, len(changes))
-	for i, change := range changes {
-		paths[i] = change.Path
-	}
 	if err := c.Sync(ctx, "/"); err != nil {
 		return nil, err
 	}
-	current, err := Current(ctx, c, paths...)
+	current, err := currentOf(ctx, c, changes)
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +58,9 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changed, own := &ChangedError{}, c.Identities()
 	for i, change := range changes {
 		now := current[i]
-		if change.OnlyACL && now != nil {
-			change.Old.hash, change.New.hash = now.sum(), now.sum()
+		if change.OnlyACL {
+			steps = append(steps, planACL(change, now, changed)...)
+			continue
 		}
 		switch {
 		case now.equals(change.Old):
@@ -70,11 +68,11 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		case !now.isBetween(change, own):
 			changed.add(change.Path)
 		case change.Old == nil:
-			steps = append(steps, Step{"delete", change.Path, now, nil, change.Parent, false})
+			steps = append(steps, Step{Action: "delete", Path: change.Path, now: now, parent: change.Parent})
 		case now == nil:
-			steps = append(steps, Step{"create", change.Path, nil, change.Old, false, false})
+			steps = append(steps, Step{Action: "create", Path: change.Path, want: change.Old})
 		default:
-			steps = append(steps, Step{"change", change.Path, now, change.Old, false, false})
+			steps = append(steps, Step{Action: "change", Path: change.Path, now: now, want: change.Old})
 		}
 	}
 	if steps, err = checkChildren(ctx, c, steps, changed); err != nil {
@@ -87,6 +85,42 @@ func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 		return nil, changed
 	}
 	return steps, nil
+}
+
+// currentOf reads the znodes of changes. If only ACLs changed, it does not read values, because the new ACLs
+// may forbid that.
+func currentOf(ctx context.Context, c *ops.Conn, changes []Change) ([]*State, error) {
+	paths := make([]string, len(changes))
+	for i, change := range changes {
+		paths[i] = change.Path
+	}
+	if slices.ContainsFunc(changes, func(change Change) bool { return !change.OnlyACL }) {
+		return Current(ctx, c, paths...)
+	}
+	found, err := c.ACLs(ctx, paths)
+	states := make([]*State, len(found))
+	for i, f := range found {
+		if f.Err == nil {
+			states[i] = &State{ACL: f.ACL, stat: f.Stat}
+		} else if !errors.Is(f.Err, ops.ErrNoNode) {
+			return nil, &ops.Error{Op: "get", Path: paths[i], Err: f.Err}
+		}
+	}
+	return states, err
+}
+
+// planACL returns the step, if any, that reverts an ACL change. Applications keep creating, writing and
+// deleting znodes in the meantime, so only a different ACL is a conflict.
+func planACL(change Change, now *State, changed *ChangedError) []Step {
+	switch {
+	case now == nil, backup.SameACL(now.ACL, change.Old.ACL):
+	case backup.SameACL(now.ACL, change.New.ACL):
+		return []Step{{Action: "change", Path: change.Path, now: now, want: &State{Data: now.Data, ACL: change.Old.ACL}, onlyACL: true}}
+	case now.isEphemeral() && now.stat.Aversion == 0: // its owner has recreated it, so the command never changed this znode
+	default:
+		changed.add(change.Path)
+	}
+	return nil
 }
 
 // sortKey returns a key that sorts paths depth-first. It replaces "/" with NUL, which no znode name contains.
@@ -163,7 +197,8 @@ func (s *State) equals(o *State) bool {
 }
 
 // isBetween reports whether s could result from the change or its undo, even if either was interrupted. After
-// an interruption, the ACL may still be the temporary ACL that includes the session identities in own.
+// an interruption, the ACL may still be the temporary ACL that includes the session identities in own,
+// or the one from withChildPerms.
 func (s *State) isBetween(change Change, own []wire.ACL) bool {
 	if s == nil {
 		return change.New == nil
@@ -172,7 +207,8 @@ func (s *State) isBetween(change Change, own []wire.ACL) bool {
 	for _, end := range []*State{change.Old, change.New} {
 		if end != nil {
 			data = data || s.hasDataOf(end)
-			acl = acl || backup.SameACL(s.ACL, end.ACL) || backup.SameACL(s.ACL, backup.Temporary(own, end.ACL))
+			acl = acl || backup.SameACL(s.ACL, end.ACL) || backup.SameACL(s.ACL, backup.Temporary(own, end.ACL)) ||
+				backup.SameACL(s.ACL, withChildPerms(end.ACL))
 		}
 	}
 	return data && acl && !s.isEphemeral()

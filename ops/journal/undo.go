@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -115,12 +116,13 @@ type ensembleChanges struct {
 }
 
 // checkCost fails, before anything is written, if restoring the counters would take more than limit
-// increments.
+// increments, or if the saved ACLs do not let the session recreate a subtree.
 func (s *ensembleChanges) checkCost(ctx context.Context, limit int64) error {
 	for _, tree := range subtreesOf(s.steps) {
-		if !tree.hasCounters() {
+		if !tree.hasCounters() && (len(tree) == 1 || !tree.isRestricted()) {
 			continue
 		}
+		tree, _ := tree.withRelaxedParents(ctx, s.conn)
 		if _, err := backup.NewPlan(ctx, s.conn, tree, backup.ImportOptions{MaxAdvance: limit}); err != nil {
 			return err
 		}
@@ -131,7 +133,7 @@ func (s *ensembleChanges) checkCost(ctx context.Context, limit int64) error {
 // undo executes s.steps. It plans them again first if stale is true, and after a lost reply.
 func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) error {
 	for _, step := range s.steps {
-		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want})
+		s.redo.Add(Change{Path: step.Path, Old: step.now, New: step.want, OnlyACL: step.onlyACL})
 	}
 	left := s.steps
 	return ops.Retry(ctx, ops.Unanswered, func() (err error) {
@@ -147,6 +149,9 @@ func (s *ensembleChanges) undo(ctx context.Context, stale bool, o UndoOptions) e
 
 // apply executes steps. Deletions come first, children before parents.
 func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error {
+	if err := prepareParents(ctx, c, steps); err != nil {
+		return err
+	}
 	var writes []wire.MultiOp
 	for _, s := range slices.Backward(steps) {
 		if s.hasPlaceholder {
@@ -168,7 +173,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 		return err
 	}
 	for _, tree := range trees {
-		if err := restore(ctx, c, tree, o); err != nil {
+		if err := restoreRelaxed(ctx, c, tree, o); err != nil {
 			return err
 		}
 	}
@@ -251,6 +256,9 @@ func revertUpdates(ctx context.Context, c *ops.Conn, steps []Step, onRevert func
 			}
 			stat, err := c.SetACL(ctx, s.Path, next, versions[i])
 			acls[i], versions[i] = next, stat.Aversion
+			if s.onlyACL && (errors.Is(err, ops.ErrNoNode) || (s.now.isEphemeral() && errors.Is(err, ops.ErrBadVersion))) {
+				return nil // deleted or recreated since it was read
+			}
 			if err == nil && !rewritten[i] {
 				onRevert(1)
 			}

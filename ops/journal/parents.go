@@ -1,0 +1,128 @@
+package journal
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// withChildPerms lets the administrators in an ACL create and delete children. This gives nobody new
+// authority, since administrators can change the ACL anyway.
+func withChildPerms(acl []wire.ACL) []wire.ACL {
+	acl = slices.Clone(acl)
+	for i := range acl {
+		if acl[i].Perms&wire.PermAdmin != 0 {
+			acl[i].Perms |= wire.PermCreate | wire.PermDelete
+		}
+	}
+	return acl
+}
+
+// parentAccess is a permission that an undo needs on an existing znode, to create or delete its children.
+type parentAccess struct {
+	path string
+	perm wire.Perm
+}
+
+// prepareParents makes sure that the session may create and delete the znodes of steps. Otherwise the undo of
+// a move could delete the copy, and then fail to restore the source.
+//
+// If the command itself restricted a parent, prepareParents relaxes that ACL and updates the parent's step,
+// which later restores or deletes it. Any other restricted parent is an error, and nothing is changed.
+func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
+	stepOf := make(map[string]*Step)
+	examples := make(map[parentAccess]wire.MultiOp)
+	var needs []parentAccess
+	var paths []string
+	for i, s := range steps {
+		stepOf[s.Path] = &steps[i]
+		need, op := parentAccess{ops.Parent(s.Path), wire.PermDelete}, ops.DeleteOp(s.Path, ops.Any)
+		if s.now == nil {
+			need.perm, op = wire.PermCreate, ops.CreateOp(s.Path, nil, ops.CreateOptions{ACL: wire.WorldACL()})
+		}
+		_, known := examples[need]
+		if parent := stepOf[need.path]; !known && s.Action != "change" && (parent == nil || parent.now != nil) {
+			examples[need] = op
+			needs, paths = append(needs, need), append(paths, need.path)
+		}
+	}
+	found, err := c.ACLs(ctx, paths)
+	if err != nil {
+		return err
+	}
+	var restricted []*Step
+	for i, need := range needs {
+		if ops.GrantedPerms(found[i].ACL, c.Identities(), nil)&need.perm != 0 {
+			continue
+		}
+		// Only the servers know for sure, since they may skip ACL checks. A transaction that repeats a create
+		// or delete always fails, so it tests the permission without changing anything.
+		_, err := c.Multi(ctx, []wire.MultiOp{examples[need], examples[need]})
+		switch parent := stepOf[need.path]; {
+		case !errors.Is(err, ops.ErrNoAuth): // the real writes report any other problem
+		case parent == nil || (parent.want != nil && slices.Equal(parent.now.ACL, parent.want.ACL)):
+			return &ops.Error{Op: "undo", Path: need.path, Err: ops.ErrNoAuth}
+		default:
+			restricted = append(restricted, parent)
+		}
+	}
+	for _, parent := range restricted {
+		relaxed := *parent.now // the undo's own journal entry shares the original
+		relaxed.ACL = withChildPerms(relaxed.ACL)
+		stat, err := c.SetACL(ctx, parent.Path, relaxed.ACL, relaxed.stat.Aversion)
+		if err != nil {
+			return err
+		}
+		relaxed.stat.Aversion = stat.Aversion
+		parent.now = &relaxed
+	}
+	return nil
+}
+
+// isRestricted reports whether a znode of the subtree denies some clients a permission.
+func (s subtree) isRestricted() bool {
+	return slices.ContainsFunc(s, func(z Step) bool { return ops.WorldPerms(z.want.ACL) != wire.PermAll })
+}
+
+// withRelaxedParents returns a subtree that the session can create, even if a parent's saved ACL forbids
+// creating children. It also returns the original steps of the parents that it relaxed.
+func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed subtree, restrict []Step) {
+	if len(c.Identities()) > 0 { // the import adds these to its temporary ACLs
+		return s, nil
+	}
+	reported := sync.OnceValue(func() []wire.Identity {
+		ids, _ := c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
+		return ids
+	})
+	relaxed = slices.Clone(s)
+	for i, z := range s[:len(s)-1] {
+		if ops.Parent(s[i+1].Path) != z.Path || ops.WorldPerms(z.want.ACL)&wire.PermCreate != 0 {
+			continue
+		}
+		if ops.GrantedPerms(z.want.ACL, nil, reported())&(wire.PermCreate|wire.PermAdmin) == wire.PermAdmin {
+			temporary := *z.want
+			temporary.ACL = withChildPerms(temporary.ACL)
+			relaxed[i].want = &temporary
+			restrict = append(restrict, z)
+		}
+	}
+	return relaxed, restrict
+}
+
+// restoreRelaxed recreates a subtree with relaxed parents, and then gives those their saved ACLs.
+func restoreRelaxed(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
+	tree, restrict := tree.withRelaxedParents(ctx, c)
+	if err := restore(ctx, c, tree, o); err != nil {
+		return err
+	}
+	for _, s := range restrict {
+		if _, err := c.SetACL(ctx, s.Path, s.want.ACL, 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
