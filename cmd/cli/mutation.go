@@ -64,6 +64,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 		Confirmed: a.Yes,
 		Typed:     a.atPrompt(),
 		Notice:    a.noticeWithHint,
+		Warn:      func(message string) { a.Warn(a.Addressed(message)) },
 		Progress:  func(phase string, total int) mutation.Bar { return a.Progress(phase, total) },
 		Do:        a.sharingTimeout(cmd),
 		DryRun:    dryrun.From(cmd.Context()),

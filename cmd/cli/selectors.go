@@ -15,6 +15,7 @@ import (
 func (a *App) Selectors(cmd *cobra.Command) *selector.Tally {
 	if a.Line.selectors == nil {
 		a.Line.selectors = selector.New(a.Notice)
+		a.Line.selectors.Unattended = !a.Terminal && !a.CanPrompt() && !a.atPrompt()
 		cmd.SetContext(selector.With(cmd.Context(), a.Line.selectors))
 	}
 	return a.Line.selectors

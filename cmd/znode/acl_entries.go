@@ -14,15 +14,9 @@ import (
 
 // parseACL reads entries of an access control list, and hashes the passwords of digest identities.
 func parseACL(ctx context.Context, a *cli.App, cmd *cobra.Command, lists []string) ([]wire.ACL, error) {
-	var entries []wire.ACL
-	for _, list := range lists {
-		for _, text := range aclparse.Split(list) {
-			e, err := aclparse.Read(text, passwordsOf(ctx, a))
-			if err != nil {
-				return nil, aclParseFailure(cmd, "", err)
-			}
-			entries = append(entries, e)
-		}
+	entries, err := aclparse.ReadLists(lists, passwordsOf(ctx, a), a.Warn)
+	if err != nil {
+		return nil, aclParseFailure(cmd, "", err)
 	}
 	return entries, nil
 }

@@ -15,7 +15,8 @@ func newACLSet(a *cli.App) *cobra.Command {
 		Short: "Replace the ACL of a znode",
 		Long: `Replace the whole ACL of a znode.
 
-'zooctl help acl' explains ENTRY.`,
+'zooctl help acl' explains ENTRY. One argument may hold several entries, separated by commas or
+newlines, so you can pass the output of 'acl get'.`,
 		Example: `  zooctl acl set /app world:anyone:r auth::cdrwa
   zooctl acl set -r /app digest:bob:@password`,
 		Annotations: spec.Writes(spec.Pattern, spec.Word.OneOrMore(), spec.Gated, spec.IfEmpty("no ACL would change"), spec.ChecksVersion),

@@ -15,7 +15,6 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/selector"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/acl"
-	"github.com/zooctl/zooctl/ops/wire"
 )
 
 func newACLWhy(a *cli.App) *cobra.Command {
@@ -83,8 +82,7 @@ func tallyIdentities(ctx context.Context, conn *ops.Conn, tally *selector.Tally,
 	}
 	for _, id := range ids {
 		hits := tally.Add(fmt.Sprintf("no entry of %s or its parent names %v", path, id))
-		names := func(e wire.ACL) bool { return id.Selects(e) || aclparse.InNetwork(e, id.Spellings()[0]) }
-		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), names) {
+		if slices.ContainsFunc(slices.Concat(found[0].ACL, found[1].ACL), id.IsNamedBy) {
 			hits.Hit()
 		}
 	}

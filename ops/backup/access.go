@@ -5,32 +5,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// grantedPerms returns the permissions that an ACL gives to a session with these identities.
-func grantedPerms(own, acl []wire.ACL) wire.Perm {
-	var has wire.Perm
-	for _, e := range acl {
-		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(own, func(o wire.ACL) bool { return o.Scheme == e.Scheme && o.ID == e.ID }) {
-			has |= e.Perms
-		}
-	}
-	return has
-}
-
 // missingPerms returns the permissions that an ACL does not grant to the session. If necessary, it asks the
-// server for identities from SASL, Kerberos or a client certificate.
+// server for its address and its identities from SASL, Kerberos or a client certificate.
 func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
-	lacks := wire.PermAll &^ grantedPerms(i.sessionIDs, acl)
-	if lacks != 0 && i.serverKnownIDs == nil {
-		i.serverKnownIDs = []wire.ACL{}
+	if i.serverKnownIDs == nil && ops.GrantedPerms(acl, i.sessionIDs, nil) != wire.PermAll {
 		ids, _ := i.c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
-		for _, id := range ids {
-			i.serverKnownIDs = append(i.serverKnownIDs, wire.ACL{Scheme: id.Scheme, ID: id.ID})
-		}
+		i.serverKnownIDs = append([]wire.Identity{}, ids...)
 	}
-	return lacks &^ grantedPerms(i.serverKnownIDs, acl)
+	return wire.PermAll &^ ops.GrantedPerms(acl, i.sessionIDs, i.serverKnownIDs)
 }
 
 // Temporary returns the temporary ACL that a znode has during an import. This is the final ACL, acl, plus the
@@ -38,7 +24,7 @@ func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 // need to write the data, create and delete children, read the znode after an interruption, and set the final
 // ACL.
 func Temporary(own, acl []wire.ACL) []wire.ACL {
-	if grantedPerms(own, acl) == wire.PermAll {
+	if ops.GrantedPerms(acl, own, nil) == wire.PermAll {
 		return acl
 	}
 	return append(slices.Clip(acl), own...)

@@ -66,7 +66,7 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 	f.Err = cmp.Or(f.Err, acl.Err)
 	simply := func(a Action) (comparison, error) { return comparison{task: task{action: a}}, nil }
 	switch {
-	case n.Omitted, i.ignored.cover(n.Path):
+	case i.ignored.cover(n.Path), n.Omitted: // cover comes first because it counts the match
 		return simply(Keep)
 	case n.Ephemeral:
 		return simply(Ephemeral)

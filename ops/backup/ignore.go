@@ -64,6 +64,9 @@ func (s subtrees) cover(path string) (covered bool) {
 			s.tally.HitPattern(s.texts[i])
 		}
 	}
+	if len(s.patterns) > 0 {
+		s.tally.SeePath(path)
+	}
 	return covered
 }
 

@@ -24,9 +24,9 @@ type importer struct {
 
 	c              *ops.Conn
 	tree           Tree
-	sessionIDs     []wire.ACL // the identities of the session
-	serverKnownIDs []wire.ACL // identities reported by WhoAmI; loaded lazily
-	root           string     // where the subtree is created
+	sessionIDs     []wire.ACL      // the identities of the session
+	serverKnownIDs []wire.Identity // identities reported by WhoAmI; loaded lazily
+	root           string          // where the subtree is created
 	seed           maphash.Seed
 	tasks          []task // indexed by the znode's position in the tree
 	planned        bool   // todo is complete
@@ -176,7 +176,7 @@ func (i *importer) plan(ctx context.Context) error {
 		return err
 	}
 	if !i.Prune {
-		return i.searchIgnored(ctx)
+		return i.probeIgnored(ctx)
 	}
 	if _, ok := i.tree.(*Folder); ok && len(i.tasks) == 1 {
 		return ErrEmpty
@@ -221,6 +221,9 @@ func (i *importer) checkPlacement(ctx context.Context, known positions, n entry,
 		return &ops.Error{Op: "import", Path: n.Path, Err: err}
 	}
 	if (t.action == Create && !n.defaultACL) || t.acl {
+		if err := i.c.CheckACL(ctx, n.ACL); err != nil {
+			return &ops.Error{Op: "import", Path: n.Path, Err: err}
+		}
 		t.missingPerms = i.missingPerms(ctx, i.temporaryACL(n.ACL))
 	}
 	if t.data && t.missingPerms&wire.PermWrite != 0 && i.Overwrite {

@@ -73,24 +73,6 @@ func (i *importer) findExtra(ctx context.Context, known positions, denied []stri
 	return nil
 }
 
-// searchIgnored scans the destination for ignore patterns that matched nothing in the source, so that they
-// are not reported as unused. When pruning, findExtra does this instead.
-func (i *importer) searchIgnored(ctx context.Context) error {
-	tally := i.ignored.tally
-	if len(i.ignored.patterns) == 0 || !tally.HasPendingPatterns() {
-		return nil
-	}
-	for n, err := range i.c.Scan(ctx, i.root, ops.ScanOptions{}) {
-		if err != nil && !errors.Is(err, ops.ErrNoNode) {
-			return err
-		}
-		if err != nil || (i.ignored.cover(n.Path) && !tally.HasPendingPatterns()) {
-			break
-		}
-	}
-	return nil
-}
-
 // prune deletes the znodes that the tree does not have, children first.
 func (i *importer) prune(ctx context.Context) error {
 	if len(i.extra) == 0 {

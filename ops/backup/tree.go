@@ -293,9 +293,7 @@ func writeFolder(ctx context.Context, dir string, t Tree, p Progress, write fold
 			if n.Ephemeral {
 				continue
 			}
-			if !n.Denied {
-				s.add(n)
-			}
+			s.add(n)
 			z := toFolderZnode(n, t.Root())
 			if z.Path == "" {
 				z.Chroot = chrootOf(t)

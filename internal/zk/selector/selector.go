@@ -14,10 +14,11 @@ import (
 
 // Selector tracks one user-supplied argument that selects znodes, entries or fields.
 type Selector struct {
-	miss    string // warning to show if nothing matches
-	hit     atomic.Bool
-	warned  atomic.Bool
-	inValue func([]byte) bool // set only for selectors that match inside values
+	miss      string // warning to show if nothing matches
+	hit       atomic.Bool
+	warned    atomic.Bool
+	mayBeIdle func() bool       // if set, reports whether a miss is no sign of a mistake
+	inValue   func([]byte) bool // set only for selectors that match inside values
 }
 
 // Hit records a match.
@@ -28,7 +29,12 @@ func (s *Selector) isPending() bool { return !s.hit.Load() && !s.warned.Load() }
 
 // Tally holds the selectors of one command. A nil Tally is empty.
 type Tally struct {
-	warn func(string)
+	// Unattended suppresses the warning for a plausible subtree pattern. Its znodes may exist only at times,
+	// as locks do, and under cron every warning is an email.
+	Unattended bool
+
+	warn    func(string)
+	partial atomic.Bool // see NotePartialSearch
 
 	mu       sync.Mutex
 	all      []*Selector
@@ -74,7 +80,7 @@ func (t *Tally) SeeValue(data []byte) {
 // checked.
 func (t *Tally) NameMisses() {
 	for _, s := range t.selectors() {
-		if !s.hit.Load() {
+		if !s.hit.Load() && (s.mayBeIdle == nil || !s.mayBeIdle()) {
 			t.warnOnce(s, s.miss)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // pathListSyntax matches an argument that contains several paths, in list syntaxes that other programs
 // accept.
-var pathListSyntax = lazyregexp.New(`[,;| ]/|\{.*,.*\}`)
+var pathListSyntax = lazyregexp.New(`[,;|\s]/|\{.*,.*\}`)
 
 // subtreePattern is a selector for subtrees to exclude.
 type subtreePattern struct {
@@ -19,7 +19,8 @@ type subtreePattern struct {
 
 	flag, text string
 	pattern    *pattern.Path
-	spellings  []string // text, and its equivalents rebased from another tree
+	spellings  []string       // text, and its equivalents rebased from another tree
+	names      []*patternName // the components of all spellings
 }
 
 // AddSubtrees registers the subtree pattern text, given with flag. The nothing argument, such as "no znode",
@@ -33,10 +34,14 @@ func (t *Tally) AddSubtrees(flag, text, nothing string) {
 	if pathListSyntax().MatchString(text) {
 		miss += ": a pattern cannot list several paths, so give each subtree its own " + flag
 	}
-	s := t.Add(miss)
+	s := &subtreePattern{Selector: t.Add(miss), flag: flag, text: text, pattern: p}
+	s.addSpelling(text)
+	s.mayBeIdle = func() bool {
+		return (t.Unattended || t.partial.Load()) && !pathListSyntax().MatchString(text) && !t.resemblesSibling(s)
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.subtrees = append(t.subtrees, &subtreePattern{s, flag, text, p, []string{text}})
+	t.subtrees = append(t.subtrees, s)
 }
 
 func (t *Tally) patterns() []*subtreePattern {
@@ -65,6 +70,20 @@ func (t *Tally) HitPattern(spelling string) {
 // HasPendingPatterns reports whether any subtree pattern has neither matched nor been warned about.
 func (t *Tally) HasPendingPatterns() bool {
 	return slices.ContainsFunc(t.patterns(), func(s *subtreePattern) bool { return s.isPending() })
+}
+
+// NotePartialSearch records that some znodes were not tested against the subtree patterns. A plausible
+// pattern may match one of them, so it gets no warning.
+func (t *Tally) NotePartialSearch() { t.partial.Store(true) }
+
+// NameUnmatchedPatterns passes the warning for each unmatched subtree pattern to warn, even if the pattern is
+// plausible. Call it before deleting znodes that a pattern may have been meant to protect.
+func (t *Tally) NameUnmatchedPatterns(warn func(string)) {
+	for _, s := range t.patterns() {
+		if !s.hit.Load() && !s.warned.Swap(true) {
+			warn(s.miss)
+		}
+	}
 }
 
 // CheckReach warns about patterns that exclude all of root, and about patterns that cannot match anything
@@ -106,7 +125,9 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 		for _, s := range t.patterns() {
 			t.mu.Lock()
 			if s.text == text && len(rebased) > 0 && !slices.Contains(s.spellings, rebased[0]) {
-				s.spellings = append(s.spellings, rebased...)
+				for _, spelling := range rebased {
+					s.addSpelling(spelling)
+				}
 			}
 			t.mu.Unlock()
 		}
@@ -118,6 +139,7 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 // root, as git and rsync would interpret it.
 type Misspelt struct {
 	Flag, Given, Meant string
+	List               string // if Given is a list: one flag for each member, quoted for sh
 
 	*pattern.Path // Meant, parsed
 }
@@ -131,7 +153,7 @@ func (t *Tally) FromRoot(root, chroot string) (all []Misspelt) {
 			meant = "/" + rest
 		}
 		if p, err := pattern.ParseSubtrees(meant); err == nil && !s.hit.Load() {
-			all = append(all, Misspelt{s.flag, s.text, meant, p})
+			all = append(all, Misspelt{Flag: s.flag, Given: s.text, Meant: meant, Path: p})
 		}
 	}
 	return all

@@ -6,31 +6,14 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/text/errtext"
-	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/wire"
 )
-
-// entryStart matches the comma between two entries. It includes the next scheme because x509 IDs also contain
-// commas.
-var entryStart = lazyregexp.New(`,(world|auth|digest|ip|sasl|x509|super):`)
-
-// Split splits a list of entries as zkCli.sh takes it.
-func Split(list string) []string {
-	var all []string
-	for {
-		at := entryStart().FindStringIndex(list)
-		if at == nil {
-			return append(all, list)
-		}
-		all = append(all, list[:at[0]])
-		list = list[at[0]+1:]
-	}
-}
 
 // IsHash reports whether the part of a digest id after the user is a hash of the servers' default algorithm, SHA-1.
 func IsHash(secret string) bool { return decodedSize(secret) == 20 }
@@ -70,7 +53,7 @@ var ErrRefused = errtext.New(ops.ErrInvalidACL, "no server takes the entry")
 
 // Parse parses one ACL entry. A password reference in a digest entry is left for [WithHash] to resolve.
 func Parse(text string) (wire.ACL, error) {
-	e, err := ops.ParseACL(text)
+	e, err := parseFields(text)
 	user, secret, _ := strings.Cut(e.ID, ":")
 	notOfAddress := func(r rune) bool { return !strings.ContainsRune("0123456789abcdefABCDEF.:/", r) }
 	switch {
@@ -80,6 +63,8 @@ func Parse(text string) (wire.ACL, error) {
 		return e, errtext.New(ErrRefused, "invalid ACL: %q: want world:anyone:PERMISSIONS, such as world:anyone:r", text)
 	case e.Scheme == "ip" && (e.ID == "" || strings.ContainsFunc(e.ID, notOfAddress)):
 		return e, errtext.New(ErrRefused, "invalid ACL: %q: want ip:ADDRESS:PERMISSIONS, with no host name or brackets, such as ip:10.0.0.0/8:r", text)
+	case hasMistypedPerms(e, text):
+		return e, errtext.New(ErrRefused, "invalid ACL: %q: permissions are letters from cdrwa, such as :cdrwa for all of them", text)
 	case e.Scheme != "digest" || IsHash(secret):
 	case user == "":
 		return e, errors.New("digest: the user is missing")
@@ -88,6 +73,26 @@ func Parse(text string) (wire.ACL, error) {
 	}
 	return e, nil
 }
+
+// parseFields is like [ops.ParseACL], but also reads an entry that grants nothing, which is printed with a
+// trailing colon.
+func parseFields(text string) (wire.ACL, error) {
+	e, err := ops.ParseACL(text)
+	id, endsWithColon := strings.CutSuffix(e.ID, ":")
+	if err != nil || !endsWithColon || id == "" || hasPerms(e, text) {
+		return e, err
+	}
+	_, notAddress := netip.ParseAddr(e.ID)
+	_, secret, _ := strings.Cut(id, ":")
+	colonIsInID := e.Scheme == "auth" || (e.Scheme == "ip" && notAddress == nil) || (e.Scheme == "digest" && !MayBeHash(secret))
+	if !colonIsInID {
+		e.ID, e.Perms = id, 0
+	}
+	return e, nil
+}
+
+// hasPerms reports whether text, from which e was parsed, has a permissions field.
+func hasPerms(e wire.ACL, text string) bool { return text != e.Scheme+":"+e.ID }
 
 // Passwords returns a user's password. It reads the reference in where, or prompts if where is empty.
 type Passwords func(user, where string) (string, error)

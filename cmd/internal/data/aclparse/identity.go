@@ -1,7 +1,6 @@
 package aclparse
 
 import (
-	"net/netip"
 	"strings"
 
 	"github.com/zooctl/zooctl/ops"
@@ -59,11 +58,8 @@ func (id Identity) Selects(e wire.ACL) bool {
 	return id.Is(e) || (e.Scheme == "digest" && strings.HasPrefix("digest:"+e.ID, id.text+":"))
 }
 
-// InNetwork reports whether e is an ip entry whose network contains the address of an identity such as
-// "ip:10.1.2.3".
-func InNetwork(e wire.ACL, identity string) bool {
-	address, isIP := strings.CutPrefix(identity, "ip:")
-	network, badNetwork := netip.ParsePrefix(e.ID)
-	addr, badAddress := netip.ParseAddr(address)
-	return isIP && e.Scheme == "ip" && badNetwork == nil && badAddress == nil && network.Contains(addr.Unmap())
+// IsNamedBy is like Selects, but also accepts an entry for a network that contains the identity's address.
+func (id Identity) IsNamedBy(e wire.ACL) bool {
+	scheme, name, _ := strings.Cut(id.text, ":")
+	return id.Selects(e) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: name})
 }

@@ -39,6 +39,9 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 			return err
 		}
 	}
+	if warning := TypoWarning(with); warning != "" {
+		tally.Add("--map-acl: " + warning) // never hit, so the tally always reports it
+	}
 	old := ReadIdentity(parts[1], passwords)
 	if slices.ContainsFunc(*m, func(r replacement) bool { return r.old == old && r.with != with }) {
 		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // never hit, so the tally always reports it

@@ -41,6 +41,9 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 		if err := c.refresh(ctx, conn); err != nil {
 			return err
 		}
+		if err := checkStorable(ctx, conn, lists, edit); err != nil {
+			return err
+		}
 		check := checkEdit(ctx, conn, lists, version, edit)
 		c.lockout = check.lockout()
 		if len(failures) == 0 && len(lists) > 0 {
@@ -85,6 +88,18 @@ func countModified(changed []acl.Changed) (n int) {
 		}
 	}
 	return n
+}
+
+// checkStorable fails before the first write if the servers would alter one of the edited ACLs.
+func checkStorable(ctx context.Context, conn *ops.Conn, lists []acl.List, edit acl.Edit) error {
+	for _, l := range lists {
+		if next, err := edit(l.Entries); err == nil && !slices.Equal(next, l.Entries) {
+			if err := conn.CheckACL(ctx, next); err != nil {
+				return &ops.Error{Op: "acl", Path: l.Path, Err: err}
+			}
+		}
+	}
+	return nil
 }
 
 func addACL(d *journal.Draft, path string, old, next []wire.ACL) {

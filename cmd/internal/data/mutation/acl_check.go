@@ -101,18 +101,8 @@ func (k *aclCheck) administers(ctx context.Context, entries []wire.ACL) bool {
 
 // permits reports whether the session is known to have a permission under an ACL.
 func (k *aclCheck) permits(ctx context.Context, entries []wire.ACL, perm wire.Perm) bool {
-	granting := slices.DeleteFunc(slices.Clone(entries), func(e wire.ACL) bool { return e.Perms&perm == 0 })
-	for _, e := range granting {
-		isOwn := func(own wire.ACL) bool { return own.Scheme == e.Scheme && own.ID == e.ID }
-		if e.Scheme == "world" || e.Scheme == "auth" || slices.ContainsFunc(k.digests, isOwn) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(k.serverIdentities(ctx), func(id wire.Identity) bool {
-		return id.Scheme == "super" || slices.ContainsFunc(granting, func(e wire.ACL) bool {
-			return (e.Scheme == id.Scheme && e.ID == id.ID) || aclparse.InNetwork(e, id.Scheme+":"+id.ID)
-		})
-	})
+	return ops.GrantedPerms(entries, k.digests, nil)&perm != 0 || // avoids a request in the common case
+		ops.GrantedPerms(entries, k.digests, k.serverIdentities(ctx))&perm != 0
 }
 
 // lockout describes where the session would lose the admin permission. It returns "" if there is no such
@@ -138,13 +128,13 @@ func (g *Gate) reportACLs(k *aclCheck) error {
 		return &ops.Error{Op: g.Command, Path: k.anonymous, Err: errNoIdentity}
 	}
 	if k.noHash != "" {
-		g.Notice(k.noHash)
+		g.Warn(k.noHash)
 	}
 	if lockout := k.lockout(); lockout != "" {
 		if k.mistyped != "" {
 			lockout += fmt.Sprintf(", because the new ACL has another password for %s than --auth", k.mistyped)
 		}
-		g.Notice(g.Command + ": " + lockout + "; it then cannot change the ACL again, not even with undo")
+		g.Warn(g.Command + ": " + lockout + "; it then cannot change the ACL again, not even with undo")
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 	"github.com/zooctl/zooctl/ops"
 	"github.com/zooctl/zooctl/ops/backup"
+	"github.com/zooctl/zooctl/ops/journal"
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
@@ -18,7 +19,7 @@ import (
 func (g *Gate) recordDryRun(c *change) error {
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		err := c.write(dryrun.With(ctx, g.DryRun), conn)
-		g.warnOfRecorded(ctx)
+		g.warnOfRecorded(ctx, c.newACLs)
 		return err
 	})
 }
@@ -31,20 +32,37 @@ func (g *Gate) writeProgress(phase string, total int) Bar {
 	return g.Progress(phase, total)
 }
 
-// warnOfRecorded checks the parent ACL of each subtree that a dry run would create or delete.
-func (g *Gate) warnOfRecorded(ctx context.Context) {
+// warnOfRecorded checks the parent ACL of each znode that a dry run would create or delete. It skips new
+// parents and those in newACLs, because the plan has already checked their future ACLs.
+func (g *Gate) warnOfRecorded(ctx context.Context, newACLs map[string]bool) {
 	for _, action := range []dryrun.Action{dryrun.Create, dryrun.Delete} {
-		tops := make(map[*ops.Conn][]string)
+		written := make(map[*ops.Conn][]string)
 		for w, session := range g.DryRun.All() {
-			has := func(a dryrun.Action) bool { return g.DryRun.Has(dryrun.Write{Action: a, Path: ops.Parent(w.Path)}) }
-			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !has(action) && !has(dryrun.Change) { // a change to the parent may relax its ACL
-				tops[conn] = append(tops[conn], w.Path)
+			parent := ops.Parent(w.Path)
+			isNew := action == dryrun.Create && g.DryRun.Has(dryrun.Write{Action: action, Path: parent})
+			if conn, ok := session.(*ops.Conn); ok && w.Action == action && !isNew && !newACLs[parent] {
+				written[conn] = append(written[conn], w.Path)
 			}
 		}
-		for conn, paths := range tops {
+		for conn, paths := range written {
 			g.warnOfRestrictedParents(ctx, conn, action, paths)
 		}
 	}
+}
+
+// warnOfUndoSteps checks the parent ACL of each znode that an undo would create or delete. It skips the
+// parents that the undo itself restores or deletes.
+func (g *Gate) warnOfUndoSteps(ctx context.Context, conn *ops.Conn, steps []journal.Step) {
+	hasStep := make(map[string]bool)
+	paths := make(map[string][]string) // by action
+	for _, s := range steps {
+		hasStep[s.Path] = true
+		if !hasStep[ops.Parent(s.Path)] {
+			paths[s.Action] = append(paths[s.Action], s.Path)
+		}
+	}
+	g.warnOfRestrictedParents(ctx, conn, dryrun.Create, paths["create"])
+	g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, paths["delete"])
 }
 
 // warnOfRestrictedParents warns if a parent's ACL does not let the session create or delete the znodes at

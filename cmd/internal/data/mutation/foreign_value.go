@@ -32,7 +32,7 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 		}
 		m.g.save(&m.c)
 		if m.c.saved.ID == 0 && m.c.unmark != nil && !m.c.warned { // warn even without a terminal
-			m.g.Notice(m.g.entry(&m.c).Command + ": the value of " + path + " cannot be kept for undo")
+			m.g.Warn(m.g.entry(&m.c).Command + ": the value of " + path + " cannot be kept for undo")
 		}
 		if err := m.c.draft.Verify(ctx, conn); m.c.saved.ID == 0 || !errors.Is(err, backup.ErrConflict) {
 			return err

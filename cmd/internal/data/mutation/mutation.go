@@ -75,6 +75,7 @@ type Gate struct {
 	Ask       func(question string) error // prompts for confirmation; nil without a terminal
 	Typed     bool                        // the command was typed interactively, even if stdin is a pipe
 	Notice    func(message string)
+	Warn      func(message string) // for irreversible changes; --quiet does not hide it
 	Progress  func(phase string, total int) Bar
 
 	// Do runs work on the session. Prompts happen between calls, so they do not count against the timeout.
@@ -141,6 +142,8 @@ type change struct {
 	valueOf string         // the znode, if the change only sets one value
 	refresh Work           // rereads state that may have gone stale during a prompt; may be nil
 	write   Work
+
+	newACLs map[string]bool // in a dry run, the existing znodes whose ACL would change
 
 	saved  journal.Entry // its ID is 0 until the draft is saved
 	unmark []func()

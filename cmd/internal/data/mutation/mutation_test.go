@@ -35,7 +35,7 @@ func newFixture(t *testing.T) *fixture {
 	f := &fixture{t: t, conn: clustertest.Dial(t, servers)}
 	f.Gate = &Gate{
 		Command: "rm", Ensemble: Ensemble{Servers: servers, Name: "context prod"}, Journal: journal.New(t.TempDir()),
-		Notice: func(string) {}, Progress: NoProgress, Do: func(work Work) error { return work(t.Context(), f.conn) },
+		Notice: func(string) {}, Warn: func(string) {}, Progress: NoProgress, Do: func(work Work) error { return work(t.Context(), f.conn) },
 	}
 	f.create("/app/a", "1")
 	f.create("/app/b", "2")

@@ -34,6 +34,7 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 	defer p.bar.Stop()
 	p.subject = cmp.Or(opts.Path, tree.Root())
 	p.draft = &journal.Draft{}
+	p.newACLs = make(map[string]bool)
 	p.refresh = p.draft.Verify
 	opts.Memory = g.Imports
 	opts.OnMessage = g.Notice
@@ -44,7 +45,7 @@ func (g *Gate) NewPlan(ctx context.Context, conn *ops.Conn, tree backup.Tree, op
 		}
 		p.bar.Show(phase, done)
 	}
-	review := newPlanReview(ctx, conn, p.subject)
+	review := newPlanReview(ctx, conn, p.subject, tree.Root())
 	if len(opts.Ignore.Paths) > 0 {
 		review.tally.CheckReach(p.subject, tree.Root())
 	}
@@ -104,6 +105,9 @@ func (p *Plan) add(s backup.Step) {
 		next := stateOf(s.New)
 		if s.Old.AnyACL {
 			next.ACL = s.Old.ACL
+		}
+		if p.g.DryRun != nil && !backup.SameACL(s.Old.ACL, next.ACL) {
+			p.newACLs[s.Path] = true
 		}
 		p.draft.Add(journal.Change{Path: s.Path, Old: stateOf(s.Old), New: next})
 	case backup.Delete:

@@ -13,17 +13,18 @@ import (
 
 // planReview checks the steps of a plan for likely user mistakes.
 type planReview struct {
-	root  string
-	acls  *aclCheck
-	tally *selector.Tally
+	root       string
+	sourceRoot string
+	acls       *aclCheck
+	tally      *selector.Tally
 
 	misspelt []selector.Misspelt
 	pruning  bool
 	pruneErr error // error for the first deletion that a misspelt pattern was meant to prevent
 }
 
-func newPlanReview(ctx context.Context, conn *ops.Conn, root string) *planReview {
-	return &planReview{root: root, acls: newACLCheck(conn), tally: selector.From(ctx)}
+func newPlanReview(ctx context.Context, conn *ops.Conn, root, sourceRoot string) *planReview {
+	return &planReview{root: root, sourceRoot: sourceRoot, acls: newACLCheck(conn), tally: selector.From(ctx)}
 }
 
 func (r *planReview) add(ctx context.Context, s backup.Step) {
@@ -41,16 +42,24 @@ func (r *planReview) add(ctx context.Context, s backup.Step) {
 
 func (r *planReview) addDeletion(path string) {
 	if !r.pruning { // deletions are reported after all znodes were visited, so the match counts are final
-		r.pruning, r.misspelt = true, r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))
+		r.pruning, r.misspelt = true, append(r.tally.FromLists(r.root, r.sourceRoot), r.tally.FromRoot(r.root, r.acls.conn.Absolute("/"))...)
 	}
 	for _, m := range r.misspelt {
 		if r.pruneErr == nil && m.Covers(path) {
 			r.pruneErr = &failure.UsageError{
 				Reason: fmt.Sprintf("refused: --prune would delete %s, which %s %s does not match; nothing has changed", path, m.Flag, m.Given),
-				Hint:   fmt.Sprintf("%s %s spares it; leave the pattern out to delete it", m.Flag, shellquote.Word(m.Meant)),
+				Hint:   correctedFlags(m) + " spares it; leave the pattern out to delete it",
 			}
 		}
 	}
+}
+
+// correctedFlags returns the flags that the user probably meant.
+func correctedFlags(m selector.Misspelt) string {
+	if m.List == "" {
+		return m.Flag + " " + shellquote.Word(m.Meant)
+	}
+	return "a pattern cannot list several paths: " + m.List
 }
 
 // reportReview prints the warnings about a plan, or rejects it. Unmatched selectors are reported only if the
@@ -58,6 +67,9 @@ func (r *planReview) addDeletion(path string) {
 func (g *Gate) reportReview(r *planReview, complete bool) error {
 	if r.pruneErr != nil {
 		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.pruneErr}
+	}
+	if r.pruning && complete {
+		r.tally.NameUnmatchedPatterns(g.Warn)
 	}
 	if complete {
 		r.tally.NameMisses()

@@ -23,11 +23,12 @@ func (g *Gate) PreviewRemove(patterns []string, opts ops.RemoveOptions) (targets
 		if err := r.selectRoots(ctx, conn, patterns); err != nil {
 			return err
 		}
-		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, r.roots)
 		if opts.Recursive {
 			targets, err = deletable(conn, find.Subtrees(ctx, conn, r.roots, ops.ScanOptions{}, &r.failures))
+			g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, entryPaths(targets))
 			return r.failures.AddAll(err)
 		}
+		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, r.roots)
 		found, err := conn.ReadAll(ctx, r.roots, ops.Want{Stat: true, HideKeepers: true})
 		if err != nil {
 			return err
@@ -71,11 +72,7 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 	var failures ops.Failures
 	err = g.Do(func(ctx context.Context, conn *ops.Conn) (err error) {
 		targets, failures, err = selectFound(ctx, conn, patterns, filter, noPreserveRoot)
-		paths := make([]string, len(targets))
-		for i, v := range targets {
-			paths[i] = v.Path
-		}
-		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, paths)
+		g.warnOfRestrictedParents(ctx, conn, dryrun.Delete, entryPaths(targets))
 		return err
 	})
 	if err != nil {
@@ -93,4 +90,12 @@ func (g *Gate) PreviewDeleteFound(patterns []string, filter *find.Filter, noPres
 	}
 	slices.Reverse(deleted)
 	return deleted, failures.OrNil()
+}
+
+func entryPaths(entries []ops.Entry) []string {
+	paths := make([]string, len(entries))
+	for i, e := range entries {
+		paths[i] = e.Path
+	}
+	return paths
 }

@@ -51,7 +51,7 @@ func (g *Gate) save(c *change) {
 			return
 		}
 		if !c.warned && (g.onTerminal() || errors.Is(err, errBusy) || isDiskFull(err)) {
-			g.Notice(g.entry(c).Command + ": this cannot be undone: " + err.Error())
+			g.Warn(g.entry(c).Command + ": this cannot be undone: " + err.Error())
 			c.warned = true
 		}
 	}

@@ -56,7 +56,13 @@ func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (st
 		}
 	}
 	if opts.DryRun {
-		err = g.Do(undo)
+		err = g.Do(func(ctx context.Context, conn *ops.Conn) error {
+			err := undo(ctx, conn)
+			if err == nil && source == nil { // steps do not say which of two ensembles they belong to
+				g.warnOfUndoSteps(ctx, conn, steps)
+			}
+			return err
+		})
 		return steps, err
 	}
 	c.effect = fmt.Sprintf("takes back '%s' (%s) in %s", e.Command, Znodes(e.Znodes), g.Ensemble)

@@ -30,6 +30,9 @@ func parseDefaultACL(text string) ([]wire.ACL, error) {
 		}
 		entries = append(entries, e)
 	}
+	if err := aclparse.CheckGrants(entries); err != nil {
+		return nil, &failure.Failure{Op: "--default-acl", Err: &failure.UsageError{Reason: err.Error()}}
+	}
 	return entries, nil
 }
 
@@ -70,6 +73,9 @@ func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Con
 	}
 	passwords := func(user, ref string) (string, error) { return cr.Password(ctx, user, ref) }
 	for i, e := range entries {
+		if warning := aclparse.TypoWarning(e); warning != "" {
+			cr.Notice("--default-acl: " + warning)
+		}
 		if entries[i], err = aclparse.WithHash(e, passwords); err != nil {
 			return err
 		}

@@ -132,7 +132,7 @@ func (m *move) finish(err error) error {
 		if m.to.Znode {
 			target = describe(m.to)
 		}
-		m.gate.Notice(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", target, m.from.Path))
+		m.gate.Warn(fmt.Sprintf("keep %s: it is the only copy of what mv has deleted from %s so far", target, m.from.Path))
 	}
 	if bad, ok := errors.AsType[*failure.Failure](err); err == nil || !m.begun || (ok && bad.Hint == moveElsewhere) {
 		return err

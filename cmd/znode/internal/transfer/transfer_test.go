@@ -35,7 +35,7 @@ func (e *ensemble) DiskSide(string) (_, _ string, ok bool)  { return "", "", fal
 
 func (e *ensemble) Gate() (*mutation.Gate, error) {
 	return &mutation.Gate{
-		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Progress: mutation.NoProgress,
+		Journal: journal.New(e.t.TempDir()), Notice: func(string) {}, Warn: func(string) {}, Progress: mutation.NoProgress,
 		Do: func(work mutation.Work) error { return work(e.t.Context(), e.conn) },
 	}, nil
 }

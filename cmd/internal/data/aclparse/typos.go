@@ -1,0 +1,48 @@
+package aclparse
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/ops"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// Servers accept almost any text as a SASL or certificate name. Text that was meant as permissions, or as
+// another entry, would therefore be stored as a user who does not exist.
+
+var (
+	// permsLookalike matches a final field that is clearly an attempt to write permissions.
+	permsLookalike = lazyregexp.New(`(?i):(?:[\s,+|]*(?:all|full|none|read|write|create|delete|admin|ro|[cdrwax*-]))+[\s,;]*$`)
+	// fieldInCertificateName matches a colon that does not look like part of a URI or a distinguished name.
+	fieldInCertificateName = lazyregexp.New(`:[^=/]*$|:[cdrwa]+\W`)
+)
+
+func hasMistypedPerms(e wire.ACL, text string) bool {
+	return (e.Scheme == "sasl" || e.Scheme == "x509") && !hasPerms(e, text) && permsLookalike().MatchString(e.ID)
+}
+
+// TypoWarning returns a warning if a valid entry probably does not mean what the user intended, or "". The
+// warning omits the doubtful text, which may be a password.
+func TypoWarning(e wire.ACL) string {
+	at := -1
+	switch e.Scheme {
+	case "sasl":
+		at = strings.IndexAny(e.ID, ":,;| \t")
+	case "x509":
+		if fieldInCertificateName().MatchString(e.ID) {
+			at = strings.IndexByte(e.ID, ':')
+		}
+	case "auth":
+		id := strings.ToLower(strings.TrimPrefix(e.ID, ":"))
+		if e.Perms == wire.PermAll && id != "all" && id != "cdrwa" && permsLookalike().MatchString(":"+id) {
+			return "this auth entry grants all permissions: to grant fewer, write two colons and letters from cdrwa, as in auth::r"
+		}
+	}
+	if at < 0 {
+		return ""
+	}
+	return fmt.Sprintf("the text after %s:%s becomes part of the user name, which gets the permissions %q: an ACL entry is SCHEME:ID:PERMISSIONS",
+		e.Scheme, e.ID[:at], ops.FormatPerms(e.Perms))
+}

@@ -1,0 +1,161 @@
+//go:build linux || darwin
+
+package cmd
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
+	"github.com/zooctl/zooctl/internal/testutil/testkind"
+	"github.com/zooctl/zooctl/localcluster/clustertest"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// liveModel extends the undo and dry-run models with a restricted parent inside the subtree, and with an
+// application that creates and removes ephemeral znodes between the requests of a command. LIVE_SEED and
+// LIVE_ROUNDS select other and longer runs.
+type liveModel struct {
+	*model
+
+	churnRandom *rand.Rand // separate from model.random, because the number of requests varies
+	parents     []string   // where the application creates znodes
+	ephemerals  []string
+}
+
+// forEachLiveTree calls check for every line on several random trees. perms holds the permissions of the
+// restricted parent.
+func forEachLiveTree(t *testing.T, lines []string, check func(m *liveModel, line, perms string)) {
+	seed := uint64(clustertest.EnvInt(t, "LIVE_SEED", 1))
+	m := &liveModel{
+		model:       &model{operator: newOperator(t, clustertest.Start(t, 1)), random: rand.New(rand.NewPCG(seed, 0))},
+		churnRandom: rand.New(rand.NewPCG(seed, 1)),
+	}
+	for round := range clustertest.EnvInt(t, "LIVE_ROUNDS", 4) {
+		perms := []string{"cdrwa", "rwa", "crwa", "drwa"}[round%4]
+		for _, line := range lines {
+			func() {
+				defer m.clear()
+				check(m, m.plant(line, perms), perms)
+			}()
+		}
+	}
+}
+
+// plant builds a tree, and returns line with its placeholders replaced.
+func (m *liveModel) plant(line, perms string) string {
+	m.refill()
+	p, q := m.oneOf(m.existing()...), m.oneOf(m.existing()...)
+	m.create("/one"+q+"/exported", m.value())
+	m.must("export " + q + " ~/tree.json")
+	m.create("/one"+p+"/inner/ab", m.value())
+	m.parents, m.ephemerals = append(m.existing(), p, p, p), nil
+	if !strings.HasPrefix(line, "mv ") { // mv rejects a source with ephemeral znodes
+		m.addEphemeral(p)
+		m.addEphemeral(p)
+	}
+	m.must("acl set " + p + "/inner world:anyone:" + perms)
+	fill := strings.NewReplacer("P", p, "Q", q, "N", m.anyPath(), "V", m.value()).Replace
+	m.file("txn", fill("set P 'V'\ncreate -s P/s-\nrm P/inner/ab\n"))
+	return fill(line)
+}
+
+func (m *liveModel) clear() {
+	for _, context := range []string{"one", "two"} {
+		m.must("acl set -r / world:anyone --context " + context)
+		if _, err := m.other.Remove(m.t.Context(), "/"+context, ops.RemoveOptions{Recursive: true}); err != nil {
+			m.t.Fatal(err)
+		}
+		m.create("/"+context, "")
+	}
+}
+
+func (m *liveModel) addEphemeral(parent string) {
+	path := fmt.Sprintf("/one%s/live-%x", parent, m.churnRandom.Uint32())
+	if _, err := m.other.Create(m.t.Context(), path, nil, ops.CreateOptions{Ephemeral: true}); err == nil { // the parent may be gone
+		m.ephemerals = append(m.ephemerals, path)
+	}
+}
+
+// runLive runs a line while the application is active.
+func (m *liveModel) runLive(line string) (status int, output string) {
+	left := 4 // a command gives up saving for undo if the tree never settles
+	d := &dialog{answer: "y", onOutput: func(string) {
+		switch n := m.churnRandom.IntN(8); {
+		case left == 0 || n > 1:
+			return
+		case n == 0 || len(m.ephemerals) == 0:
+			m.addEphemeral(m.parents[m.churnRandom.IntN(len(m.parents))])
+		default:
+			m.other.Delete(m.t.Context(), m.ephemerals[0], ops.Any)
+			m.ephemerals = m.ephemerals[1:]
+		}
+		left--
+	}}
+	status = m.run(line+" --trace", d)
+	return status, d.output.String()
+}
+
+// changedSince returns the znodes that differ from before, except for ephemeral znodes that came or went.
+func (m *liveModel) changedSince(before contents) []string {
+	now := m.contents()
+	return slices.DeleteFunc(now.differences(before), func(path string) bool {
+		return strings.Contains(path, "/live-") && (now[path] == content{} || before[path] == content{})
+	})
+}
+
+func TestRandomChangesToALiveTreeCanBeUndone(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lines := []string{"acl set -r P world:anyone:ra", "cp P /copy", "mv P/inner/ab /moved"}
+	for _, command := range modelCommands {
+		if !strings.HasPrefix(command.line, "edit ") {
+			lines = append(lines, command.line)
+		}
+	}
+	forEachLiveTree(t, lines, func(m *liveModel, line, perms string) {
+		before := m.contents()
+		m.runLive(line)
+		if len(m.changedSince(before)) == 0 {
+			return
+		}
+		after := m.contents()
+		status, output := m.runLive("undo --yes")
+		if oneWay := perms == "crwa" || perms == "drwa"; status == exit.NotAuthorized && oneWay && !strings.HasPrefix(line, "cp ") {
+			before = after // the parent permits the command but not its reverse, so undo must change nothing
+		} else if status != 0 {
+			t.Errorf("%s (%s): undo exits with %d\n%s", line, perms, status, output)
+			return
+		}
+		if paths := m.changedSince(before); len(paths) > 0 {
+			t.Errorf("%s (%s): undo exits with %d, and %v differ", line, perms, status, paths)
+		}
+	})
+}
+
+func TestADryRunOnALiveTreeWarnsOfRestrictedParents(t *testing.T) {
+	testkind.Slow(t)
+	t.Parallel()
+	lines := map[string]bool{"apply ~/tree.json P --prune": true, "apply ~/tree.json P/inner --prune --ignore acl": true, "cp Q P/inner/new": true}
+	for _, line := range previewLines {
+		if line.within == "" && line.text != "undo" && !strings.Contains(line.text, "~/files") {
+			lines[line.text] = true
+		}
+	}
+	forEachLiveTree(t, slices.Sorted(maps.Keys(lines)), func(m *liveModel, line, perms string) {
+		before := m.contents()
+		dryStatus, output := m.runLive(line + " --dry-run")
+		if paths := m.changedSince(before); len(paths) > 0 {
+			t.Errorf("%s --dry-run changes %v", line, paths)
+		}
+		warned := dryStatus == exit.NotAuthorized || strings.Contains(output, "lacks the permission")
+		status, _ := m.runLive(line)
+		if (status == exit.NotAuthorized && !warned && dryStatus <= exit.No) || (status == 0 && warned) {
+			t.Errorf("%s (%s): exit code %d, but the dry run warned: %v", line, perms, status, warned)
+		}
+	})
+}

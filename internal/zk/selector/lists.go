@@ -1,0 +1,76 @@
+package selector
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/lazyregexp"
+	"github.com/zooctl/zooctl/internal/text/shellquote"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+)
+
+var (
+	innermostBraces = lazyregexp.New(`\{[^{}]*,[^{}]*\}`)
+	spaceBeforePath = lazyregexp.New(`\s+/`)
+)
+
+// maxExpansions limits brace expansion, which grows exponentially.
+const maxExpansions = 1024
+
+// listMembers interprets text as a list of paths, such as "/a/b,/a/c", "/a/b,c" or "/a/{b,c}".
+func listMembers(text string) (members []string) {
+	for _, list := range expandBraces(spaceBeforePath().ReplaceAllString(text, ",/")) {
+		previous := "/"
+		for member := range strings.FieldsFuncSeq(list, func(r rune) bool { return strings.ContainsRune(",;|", r) }) {
+			if member = strings.TrimSpace(member); member == "" {
+				continue
+			}
+			if !strings.HasPrefix(member, "/") {
+				member = path.Join(path.Dir(path.Clean(previous)), member)
+			}
+			members, previous = append(members, member), member
+		}
+	}
+	slices.Sort(members)
+	return slices.Compact(members)
+}
+
+func expandBraces(text string) (expanded []string) {
+	for queue := []string{text}; len(queue) > 0; queue = queue[1:] {
+		next := queue[0]
+		at := innermostBraces().FindStringIndex(next)
+		if at == nil || len(queue)+len(expanded) > maxExpansions {
+			expanded = append(expanded, next)
+			continue
+		}
+		for choice := range strings.SplitSeq(next[at[0]+1:at[1]-1], ",") {
+			queue = append(queue, next[:at[0]]+strings.TrimSpace(choice)+next[at[1]:])
+		}
+	}
+	return expanded
+}
+
+// FromLists returns what each member of an unmatched list may have meant: a path in the tree at root, a path
+// in the source tree at other, or a path relative to root.
+func (t *Tally) FromLists(root, other string) (all []Misspelt) {
+	for _, s := range t.patterns() {
+		members := listMembers(s.text)
+		if s.hit.Load() || slices.Equal(members, []string{s.text}) {
+			continue
+		}
+		var flags []string
+		meanings := slices.Concat(members, pattern.Rebase(members, other, root))
+		for _, member := range members {
+			flags = append(flags, s.flag, shellquote.Word(member))
+			meanings = append(meanings, pattern.Below(root, member))
+		}
+		list := strings.Join(flags, " ")
+		for _, meant := range meanings {
+			if p, err := pattern.ParseSubtrees(meant); err == nil {
+				all = append(all, Misspelt{Flag: s.flag, Given: s.text, Meant: meant, List: list, Path: p})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,71 @@
+package selector
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/internal/text/similar"
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+)
+
+// patternName tracks one component of a subtree pattern, to tell a typo from a znode that is merely absent.
+type patternName struct {
+	parent pattern.Path // the preceding components
+	name   pattern.Name
+	text   string
+
+	exists, hasLookalike bool
+}
+
+func (s *subtreePattern) addSpelling(text string) {
+	s.spellings = append(s.spellings, text)
+	p, err := pattern.ParseSubtrees(text)
+	if err != nil {
+		return
+	}
+	texts := strings.Split(text, "/")[1:]
+	for i, name := range p.Parts {
+		if !name.MatchesAll() {
+			s.names = append(s.names, &patternName{parent: pattern.Path{Parts: p.Parts[:i]}, name: name, text: strings.Trim(texts[i], "*")})
+		}
+	}
+}
+
+// SeePath records that a znode exists, so that a pattern with a similar name is recognized as a typo.
+func (t *Tally) SeePath(znode string) {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, s := range t.subtrees {
+		if s.isPending() {
+			for _, n := range s.names {
+				n.see(znode)
+			}
+		}
+	}
+}
+
+func (n *patternName) see(znode string) {
+	if n.exists || !n.isChildOfParent(znode) {
+		return
+	}
+	name := path.Base(znode)
+	n.exists = n.name.Match(name)
+	n.hasLookalike = n.hasLookalike || similar.Name(n.text, []string{name}) != ""
+}
+
+func (n *patternName) isChildOfParent(znode string) bool {
+	if parts := n.parent.Parts; len(parts) > 0 && parts[len(parts)-1].AnyLevels() {
+		return n.parent.Match(znode) // a final "**" needs at least one level, which is the znode itself
+	}
+	return n.parent.Match(path.Dir(znode))
+}
+
+func (t *Tally) resemblesSibling(s *subtreePattern) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(s.names, func(n *patternName) bool { return n.hasLookalike && !n.exists })
+}

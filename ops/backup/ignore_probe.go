@@ -1,0 +1,46 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zooctl/zooctl/internal/zk/pattern"
+	"github.com/zooctl/zooctl/ops"
+)
+
+// Limits on the reads of probeIgnored, which only decide about a warning.
+const (
+	maxProbedParents  = 8
+	maxProbedChildren = 1000
+)
+
+// probeIgnored looks at the destination for ignore patterns that matched nothing in the source. It lists only
+// a few znodes on the way to each pattern, so its cost does not grow with the destination.
+func (i *importer) probeIgnored(ctx context.Context) error {
+	tally := i.ignored.tally
+	queue := []string{i.root}
+	for n := 0; n < len(queue) && len(i.ignored.patterns) > 0 && tally.HasPendingPatterns(); n++ {
+		if len(queue) > maxProbedParents {
+			tally.NotePartialSearch()
+			break
+		}
+		var names []string
+		stat, err := i.c.Stat(ctx, queue[n])
+		if err == nil && stat.NumChildren > 0 && stat.NumChildren <= maxProbedChildren {
+			names, _, err = i.c.Children(ctx, queue[n])
+		}
+		if errors.Is(err, ops.ErrNoAuth) || stat.NumChildren > maxProbedChildren {
+			tally.NotePartialSearch()
+		} else if err != nil && !errors.Is(err, ops.ErrNoNode) {
+			return err
+		}
+		for _, name := range names {
+			child := ops.Join(queue[n], name)
+			if !i.ignored.cover(child) && slices.ContainsFunc(i.ignored.patterns, func(p *pattern.Path) bool { return p.Reaches(child) }) {
+				queue = append(queue, child)
+			}
+		}
+	}
+	return nil
+}
