@@ -47,6 +47,9 @@ test-all: ## run the fast and the slow tests
 test-shell: ## run the scripts again, with each command sent through 'zooctl shell'
 	ZOOCTL_TEST_VIA=shell $(gotest) -run '^TestScript$$' $(scripted)
 
+keeper: ## run the scripts again, through a proxy that imitates ClickHouse Keeper
+	ZOOCTL_TEST_KEEPER=required $(gotest) -count=1 -run '^TestKeeperScripts$$' ./cmd
+
 # More rounds of the dry-run property test would exceed the timeout.
 race: ## test the concurrent packages with the race detector ('nightly' tests all); needs a C compiler
 	PREVIEW_ROUNDS=4 CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(gotest) -race -short \

@@ -57,6 +57,7 @@ nightly() {
   niceness=12 part compat-all &
   part test-all
   part test-shell
+  part keeper
   part compat-fixtures
   part histories
   ZOOCTL_TEST_REPEATED=skip part apache-3.8
