@@ -106,6 +106,9 @@ func (a *App) classify(ctx context.Context, err error) (problems []Problem, stat
 // Explain returns the message, exit code and hint for err.
 func (a *App) Explain(err error) Problem {
 	code, hint := outcome.Of(err)
+	if hint.InShell != "" && a.Shell.InShell && a.Line.Ensemble.Count() == 0 {
+		hint.Text = hint.InShell.With()
+	}
 	p := Problem{Code: code, Reason: err.Error(), Op: CommandName(a.Line.cmd)}
 	if bad, ok := errors.AsType[*Failure](err); ok {
 		p.Op = bad.Op

@@ -8,6 +8,7 @@ const (
 	findClient        hints.Hint = "end the client first: `zooctl stat --owner {path}` names it"
 	showVersion       hints.Hint = "the znode was changed since: `zooctl stat {path}` shows its version"
 	otherEnsemble     hints.Hint = "--servers HOST:PORT names another ensemble; `zooctl cluster up` starts one here"
+	addIdentity       hints.Hint = "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to one command; `addauth SCHEME @FILE` adds it to the session"
 	raiseQuota        hints.Hint = "`zooctl quota get /` shows the limits; `zooctl quota set PATH --hard-znodes N` or --hard-bytes raises one"
 	showQuotas        hints.Hint = "`zooctl quota get /` shows the quotas"
 	listUndo          hints.Hint = "`zooctl undo ls` lists what can be undone"

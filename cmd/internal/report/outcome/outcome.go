@@ -65,7 +65,7 @@ var outcomes = []struct {
 	{ops.ErrRecreated, exit.BadData, Hint{Advice: findClient, Only: spec.Deletes}},
 	{ops.ErrBadVersion, exit.BadData, Hint{Advice: showVersion, Only: spec.ChecksVersion}},
 	{backup.ErrNotInCopy, exit.NotAuthorized, Hint{Text: "the file or folder lacks it, because its writer could not read it; --ignore with its path compares the rest", Flag: "ignore"}},
-	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", Flag: "auth"}},
+	{ops.ErrNoAuth, exit.NotAuthorized, Hint{Text: "--auth SCHEME:@FILE or SCHEME:env:VAR adds an identity to the session", InShell: addIdentity, Flag: "auth"}},
 	{ops.ErrNoChildrenForEphemerals, exit.BadData, Hint{}},
 	{ops.ErrBadPath, exit.Usage, Hint{Text: "a path is absolute: /a/b, with no empty part, no part '.' or '..', and no '/' at the end"}},
 	{ops.ErrTooLarge, exit.BadData, Hint{Text: "if the servers have a larger jute.maxbuffer, give it with --maxbuffer"}},
@@ -150,9 +150,10 @@ var outcomes = []struct {
 
 // Hint says what to do about an error.
 type Hint struct {
-	Text   string
-	Advice hints.Hint // a template used instead of Text; its parameter, if any, is the failed path
-	Flag   string     // the flag that the hint suggests, if it suggests nothing else
+	Text    string
+	Advice  hints.Hint // a template used instead of Text; its parameter, if any, is the failed path
+	InShell hints.Hint // used instead of Text for the current ensemble of zooctl's shell
+	Flag    string     // the flag that the hint suggests, if it suggests nothing else
 
 	Only spec.Trait // required command traits; recipes hit the same errors on internal znodes, where the hint would mislead
 }
