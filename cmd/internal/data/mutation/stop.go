@@ -9,6 +9,6 @@ import (
 // reportStop tells the user how far a change got before it failed with err.
 func (g *Gate) reportStop(ctx context.Context, subject, progress string, err error) {
 	if g.DryRun == nil {
-		g.Notice(partial.Message(ctx, g.Command, subject, progress, err))
+		g.Warn(partial.Message(ctx, g.Command, subject, progress, err))
 	}
 }
