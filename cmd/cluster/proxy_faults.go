@@ -2,11 +2,9 @@ package cluster
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/cli"
-	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/internal/proxy/fault"
@@ -66,29 +64,3 @@ func faultList(report fault.Report) string {
 }
 
 func seedFlag(seed uint64) string { return fmt.Sprint("--fault-seed=", seed) }
-
-// reproCommand returns a shell command that reproduces this run, with the seed if any rule is random. It can
-// keep the global flags, because a command line with a secret in a flag has already been rejected. The
-// command selects the ensemble explicitly, since the default in the user's shell may differ.
-func (r *proxyRun) reproCommand(argv []string) string {
-	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
-	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
-		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
-	}
-	var line []string
-	switch t, getenv := r.direct, r.a.Shell.Getenv; {
-	case r.a.Line.Ensemble.Count() > 0:
-	case t.Context != "":
-		words = slices.Insert(words, 1, "--context", t.Context)
-	case t.Cluster != "":
-		words = slices.Insert(words, 1, "--cluster", t.Cluster)
-	case getenv(runLineVariable) != "" && getenv(connectVariables[0]) == t.String(): // these servers exist only during that 'cluster run'
-		line = append(line, render.Escape(getenv(runLineVariable)))
-	default:
-		words = slices.Insert(words, 1, "--servers", t.String())
-	}
-	for _, word := range words {
-		line = append(line, quoteForShell(word))
-	}
-	return strings.Join(line, " ")
-}

@@ -1,0 +1,76 @@
+package cluster
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/cmd/render"
+	"github.com/zooctl/zooctl/internal/proxy/fault"
+	"github.com/zooctl/zooctl/ops"
+)
+
+const tlsServersVariable = "ZOOCTL_TLS_SERVERS"
+
+// reproCommand returns a shell command that reproduces this run, with the seed if any rule is random. It can
+// keep the global flags, because a command line with a secret in a flag has already been rejected. The
+// command selects the ensemble explicitly, since the default in the user's shell may differ.
+func (r *proxyRun) reproCommand(argv []string) string {
+	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
+	var line []string
+	switch t, runLine := r.direct, r.a.Shell.Getenv(runLineVariable); {
+	case runLine != "" && t.Context == "" && (r.usesServersIn(connectVariables[0]) || r.usesServersIn(tlsServersVariable)):
+		// These servers exist only during that 'cluster run', so the command must start new ones.
+		line = append(line, render.Escape(runLine))
+		words = slices.Concat(r.newEnsembleWrapper(), []string{"zooctl"}, r.wordsWithoutEnsemble())
+	case r.a.Line.Ensemble.Count() > 0:
+	case t.Context != "":
+		words = slices.Insert(words, 1, "--context", t.Context)
+	case t.Cluster != "":
+		words = slices.Insert(words, 1, "--cluster", t.Cluster)
+	default:
+		words = slices.Insert(words, 1, "--servers", t.String())
+	}
+	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
+		words = slices.Insert(words, len(words)-len(argv)-1, seedFlag(r.flags.seed))
+	}
+	for _, word := range words {
+		line = append(line, quoteForShell(word))
+	}
+	return strings.Join(line, " ")
+}
+
+// usesServersIn reports whether an environment variable lists all servers behind the proxy.
+func (r *proxyRun) usesServersIn(variable string) bool {
+	listed, _, err := ops.ParseServers(r.a.Shell.Getenv(variable))
+	return err == nil && !slices.ContainsFunc(r.direct.Servers, func(server string) bool { return !slices.Contains(listed, server) })
+}
+
+// wordsWithoutEnsemble returns the proxy's command line without the flags that select its servers.
+func (r *proxyRun) wordsWithoutEnsemble() []string {
+	line := token.LineOf(r.cmd)
+	if r.a.Line.Ensemble.Count() == 0 {
+		return line.Words
+	}
+	kept := slices.DeleteFunc(slices.Clone(line.Tokens), func(t token.Token) bool { return t.Is("servers") || t.Is("cluster") })
+	return append([]string{r.cmd.Name()}, token.Join(kept)...)
+}
+
+// newEnsembleWrapper returns a command prefix that gives the proxy the same chroot and kind of port on the
+// ensemble of a new 'cluster run', or nil if none is needed. It uses sh, because the addresses are known only
+// once that ensemble runs. The chroot is passed as $0 so that the shell does not interpret it.
+func (r *proxyRun) newEnsembleWrapper() []string {
+	var steps []string
+	if r.usesServersIn(tlsServersVariable) {
+		steps = append(steps, "ZOOCTL_SERVERS=$"+tlsServersVariable)
+	}
+	if r.direct.Chroot != "" {
+		// Not advice: this is part of the reproduction command.
+		steps = append(steps, `zooctl mkdir -p "$0" >/dev/null`, "ZOOCTL_SERVERS=$ZOOCTL_SERVERS$0")
+	}
+	if steps == nil {
+		return nil
+	}
+	return []string{"sh", "-c", strings.Join(steps, " && ") + ` && exec "$@"`, cmp.Or(r.direct.Chroot, "sh")}
+}
