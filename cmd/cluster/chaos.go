@@ -112,11 +112,11 @@ func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 }
 
 // reproCommand returns a shell command that reproduces this run, including its seed. It omits the global
-// flags, because they do not affect the ensemble and may contain a password.
-func reproCommand(cmd *cobra.Command, argv []string) string {
+// flags, because they do not affect the ensemble and may contain a password. It also omits the flags in omit.
+func reproCommand(cmd *cobra.Command, argv []string, omit ...string) string {
 	words := []string{"zooctl", "cluster", "run", "-n", cmd.Flag("size").Value.String()}
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed && f.Name != "size" {
+		if f.Changed && f.Name != "size" && !slices.Contains(omit, f.Name) {
 			words = append(words, "--"+f.Name+"="+quoteForShell(f.Value.String()))
 		}
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/locationflags"
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/spec"
+	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 	"github.com/zooctl/zooctl/cmd/render"
 	"github.com/zooctl/zooctl/localcluster"
 	"github.com/zooctl/zooctl/localcluster/chaos"
@@ -30,8 +31,9 @@ const runLineVariable = "ZOOCTL_RUN_LINE"
 func newClusterRun(a *cli.App) *cobra.Command {
 	wanted := localcluster.Spec{Size: 1}
 	var faults chaosFlag
+	var sweepRules sweepFlag
 	cmd := &cobra.Command{
-		Use:   "run [-n N] [--chaos[=SEED]] -- CMD [ARG…]",
+		Use:   "run [-n N] [--chaos[=SEED]] [--sweep[=RULE]] -- CMD [ARG…]",
 		Short: "Run a command on an ensemble of its own",
 		Long: `Run a test suite or another command on a fresh ensemble, and remove the ensemble
 afterwards.
@@ -44,12 +46,17 @@ ZOOCTL_TLS_SERVERS, ZOOCTL_TLS_CA and ZOOCTL_TLS_CERT, a certificate with its ke
 then needs -z $ZOOCTL_TLS_SERVERS, or --tls=false.
 
 If CMD fails under --chaos, stderr shows the faults and elections, and the line that repeats them.
-Apache's servers are only killed and paused.`,
+Apache's servers are only killed and paused.
+
+Exit codes:
+  1   with --sweep, CMD failed or hung in some run, or no fault fired
+  65  with --sweep, CMD failed without faults`,
 		Example: `  zooctl cluster run -- pytest
   zooctl cluster run --ports 2181 -- mvn test
   zooctl cluster run -n 3 --tick 10ms -- go test ./...
-  zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh`,
-		Annotations: spec.LocalCluster(spec.Program),
+  zooctl cluster run -n 3 --chaos --seed app.yaml -- ./job.sh
+  zooctl cluster run --sweep -- python check_counter.py`,
+		Annotations: spec.LocalCluster(spec.Program, spec.Exits(exit.No, exit.BadData)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			before, argv, err := cli.CutAtDash(cmd, args)
 			if wanted.Ports != nil && !cmd.Flags().Changed("size") {
@@ -62,6 +69,8 @@ Apache's servers are only killed and paused.`,
 				return cli.UsageErrorf(cmd, "a command is missing: want -- CMD [ARG…]")
 			case len(before) == 1 && faults.on:
 				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a seed is written --chaos=SEED", before[0])
+			case len(before) > 0 && len(sweepRules) > 0:
+				return cli.UsageErrorf(cmd, "unexpected argument %q before --; a rule is written --sweep='RULE'", before[0])
 			case len(before) > 0:
 				return cli.UsageErrorf(cmd, "expected no arguments before --, got %d", len(before))
 			case a.Line.Ensemble.Count() > 0:
@@ -72,6 +81,8 @@ Apache's servers are only killed and paused.`,
 				return cli.UsageErrorf(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
 			case wanted.Dist != "" && wanted.Engine != "" && wanted.Engine != "apache":
 				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
+			case len(sweepRules) > 0:
+				return runSweep(cmd, a, wanted, &sweepRules, argv)
 			}
 			return runOn(cmd, a, wanted, &faults, argv)
 		},
@@ -80,6 +91,7 @@ Apache's servers are only killed and paused.`,
 	addSpecFlags(a, cmd, &wanted)
 	cmd.Flags().BoolVar(&wanted.Fsync, "fsync", false, "sync each write to disk, as persistent ensembles do; for measurements and timing-sensitive suites")
 	faults.addTo(cmd)
+	sweepRules.addTo(cmd)
 	cli.LeftoversFlag(a, cmd)
 	return cmd
 }
@@ -93,7 +105,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 	if err := run.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
 	}
-	c, status, err := startAttached(cmd, a, wanted)
+	c, status, err := startSeeded(cmd, a, wanted)
 	if err != nil {
 		return err
 	}
@@ -108,17 +120,21 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 			showChaos(a, report, logs, reproCommand(cmd, argv))
 		}
 	}
-	down, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-	defer cancel()
-	failed := c.Down(down, false)
-	if failed != nil {
+	if failed := shutDown(ctx, c); failed != nil {
 		a.Notice("the ensemble of the command did not shut down cleanly: " + failed.Error())
 	}
 	return a.ChildResult(ctx, cmd, "", o, err)
 }
 
-// startAttached starts an ensemble that shuts down when this process exits.
-func startAttached(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
+// shutDown removes an ensemble, even if ctx is already cancelled.
+func shutDown(ctx context.Context, c *localcluster.Cluster) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
+	defer cancel()
+	return c.Down(ctx, false)
+}
+
+// startSeeded is startAttached with the flags --seed and --timeout applied.
+func startSeeded(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
 	source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
@@ -126,6 +142,11 @@ func startAttached(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*l
 		return nil, localcluster.Status{}, err
 	}
 	defer source.Close()
+	return startAttached(ctx, cmd, a, wanted)
+}
+
+// startAttached starts an ensemble that shuts down when this process exits.
+func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	c, status, err := localcluster.Attached(ctx, wanted)
 	if errors.Is(err, localcluster.ErrNoFolder) { // only nested 'zooctl cluster' commands need the state directory
 		c, status, err = localcluster.Temporary(ctx, wanted)

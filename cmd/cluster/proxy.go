@@ -31,16 +31,17 @@ func newProxy(a *cli.App) *cobra.Command {
 		Short: "Show a client's requests, and inject faults",
 		Long: `Show what a program asks of ZooKeeper, and test it with lost replies and other faults.
 
-The proxy opens a port for each server of any ensemble. It prints a line for each request with its
-result and latency, for each watch event, and for each change of a session. It never prints
-passwords or SASL tokens. It is not for production.
+The proxy opens a port for each server. It prints each request with its result and latency, each
+watch event and each session change, but never passwords or SASL tokens. It is not for production.
+The TLS flags are for the servers; clients log in by themselves. Writes are refused if the connection
+is read-only, or protected and without --yes.
 
 Without CMD, it prints the connection string and then the trace, until you interrupt it. With CMD,
 the trace goes to stderr unless --quiet is set, and the proxy exits as CMD does, even if the trace
 cannot be written. CMD finds the proxy in ZOOCTL_SERVERS, ` + strings.Join(connectVariables, ", ") + `,
 and the servers themselves in ` + target.EnvDirect + `.
 
-A RULE is ` + fault.Grammar + `. The actions are:
+A RULE is ` + fault.Grammar + `:
 
   lose-request   close the connection; the server does not get the request
   lose-reply     close the connection; the server has carried the request out
@@ -50,12 +51,8 @@ A RULE is ` + fault.Grammar + `. The actions are:
   expire         end the session; the server does not get the request
 
 An OPERATION is a name from the trace, or read or write; create includes its variants. A rule also
-matches the parts of a multi. Without a frequency, it fires on every match. With "at N", it fires
-on exactly the Nth match, whatever the server replies. A write that the server rejects does not use
-up the "once" of lose-reply.
-
-The TLS flags are for the servers; clients log in by themselves. Writes are refused if the connection is
-read-only, or protected and without --yes.
+matches the parts of a multi. By default it fires on every match, and with "at N" only on the Nth. A
+write that the server rejects does not use up the "once" of lose-reply.
 
 Exit codes:
   1   with --require-faults, a rule has never fired`,

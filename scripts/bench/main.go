@@ -59,6 +59,7 @@ const (
 	partFailover = "failover"
 	partCommands = "commands"
 	partFixtures = "fixtures"
+	partSweep    = "sweep"
 
 	partQueues  = "queues"
 	partWatch   = "watch"
@@ -79,7 +80,7 @@ const (
 )
 
 func parts() []string {
-	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partFixtures}, optInParts()...)
+	return append([]string{partClients, partReady, partMemory, partFailover, partCommands, partFixtures, partSweep}, optInParts()...)
 }
 
 func optInParts() []string {

@@ -40,6 +40,7 @@ func sections() []section {
 		{[]string{partDisk}, measureDisk},
 		{[]string{partProxy}, withTestbed(measureProxy)},
 		{[]string{partFixtures}, measureFixtures},
+		{[]string{partSweep}, withTestbed(measureSweep)},
 		{[]string{partSummary}, withTestbed(measureSummary)},
 	}
 }

@@ -46,6 +46,9 @@ func TestTranscripts(t *testing.T) {
 }
 
 func checkPage(t *testing.T, file, page string) {
+	if python := ".cache/venv/bin/python"; strings.Contains(page, python) { // 'make tools' installs it, with kazoo
+		testkind.Program(t, "../../"+python)
+	}
 	sandbox := transcript.NewSandbox(t)
 	if *update {
 		sandbox.Patience = 15 * time.Second // output of a command that keeps running is wrong only after that

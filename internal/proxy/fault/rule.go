@@ -2,6 +2,7 @@
 package fault
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -41,6 +42,22 @@ type Rule struct {
 
 // IsRandom reports whether r fires with a probability, and so depends on the seed.
 func (r *Rule) IsRandom() bool { return r.chance > 0 }
+
+// HasFrequency reports whether r ends with "once", "at N", "every N" or a percentage.
+func (r *Rule) HasFrequency() bool { return r.once || r.at > 0 || r.every > 0 || r.IsRandom() }
+
+// HasOperations reports whether r lists the operations that it matches.
+func (r *Rule) HasOperations() bool { return r.ops != nil }
+
+// Pattern returns the text of r's path pattern, or "".
+func (r *Rule) Pattern() string { return r.path }
+
+// At returns a copy of r with the frequency "at n". r must not have a frequency.
+func (r *Rule) At(n int64) *Rule {
+	nth := *r
+	nth.Text, nth.at = fmt.Sprint(r.Text, " at ", n), n
+	return &nth
+}
 
 // isDue reports whether "at N" and "every N" allow r to fire on its nth match.
 func (r *Rule) isDue(n int64) bool {

@@ -2,6 +2,8 @@ package target
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/zooctl/zooctl/cmd/config"
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
@@ -26,6 +28,14 @@ func ProxiedEnvironment(direct []string, through *Target) []string {
 	env.set(envProxy, through.String())
 	env.set(EnvDirect, BehindProxy(getenv, getenv("ZOOCTL_SERVERS")))
 	return env
+}
+
+// WithProxy returns a copy of env which records that the addresses in proxied lead to the servers in direct.
+func WithProxy(env, direct, proxied []string) []string {
+	result := environment(slices.Clone(env))
+	result.set(envProxy, strings.Join(proxied, ","))
+	result.set(EnvDirect, strings.Join(direct, ","))
+	return result
 }
 
 // Environment variables for a command that connects through a proxy.

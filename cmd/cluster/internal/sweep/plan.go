@@ -1,0 +1,200 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zooctl/zooctl/cmd/internal/report/failure"
+	"github.com/zooctl/zooctl/internal/proxy/fault"
+	"github.com/zooctl/zooctl/internal/proxy/traffic"
+	"github.com/zooctl/zooctl/ops/wire"
+)
+
+// defaultRules are the rules of a plain --sweep. To a client, a lost read request looks the same as a lost
+// reply, so only writes need both faults.
+var defaultRules = []string{"lose-reply", "lose-request write"}
+
+// maxRuns is the size of the largest sweep that is accepted.
+const maxRuns = 1000
+
+// A run with a fault may take slowdown times as long as the baseline, plus reconnectTime.
+const (
+	slowdown      = 5
+	reconnectTime = 10 * time.Second
+)
+
+// Plan lists the runs of a sweep.
+type Plan struct {
+	Requests int           // number of requests that get at least one fault
+	Estimate time.Duration // total time if every run takes as long as the baseline
+	Timeout  time.Duration // time limit of each run
+
+	trials []trial
+}
+
+// Runs returns the number of runs, without the baseline and the repetitions of failures.
+func (p *Plan) Runs() int { return len(p.trials) }
+
+// String announces the plan to the user.
+func (p *Plan) String() string {
+	return fmt.Sprintf("sweeping %s in %s (about %v, time limit %v per run)",
+		plural(p.Requests, "request"), plural(p.Runs(), "run"), max(p.Estimate.Round(time.Second), time.Second), p.Timeout)
+}
+
+// trial is a planned run.
+type trial struct {
+	rule    *fault.Rule // has the frequency "at N"
+	request target      // the Nth match in the baseline
+}
+
+// target is a request, or the operation of a multi, that a rule matches.
+type target struct {
+	op   wire.Op
+	path string
+}
+
+// isSkipped reports whether t is a client library's own housekeeping, which a sweep leaves alone unless the
+// rule asks for it.
+func (t target) isSkipped(rule *fault.Rule) bool {
+	return (t.op == wire.OpCloseSession && !rule.HasOperations()) || (isSystemPath(t.path) && !isSystemPath(rule.Pattern()))
+}
+
+func isSystemPath(path string) bool { return strings.HasPrefix(path+"/", "/zookeeper/") }
+
+// match is a request of the baseline that a rule matches.
+type match struct {
+	target
+
+	arrived time.Time
+}
+
+// ruleMatches holds the matches of one rule. It includes skipped requests, because "at N" counts them.
+type ruleMatches struct {
+	rule     *fault.Rule
+	required bool
+	matches  []match
+}
+
+// recorder collects the requests of the baseline. Its results may be read after the proxy is closed.
+type recorder struct {
+	mu             sync.Mutex
+	rules          []*ruleMatches
+	requests       int // all requests, including connects and pings
+	selected       int // requests that get at least one fault
+	runs           int
+	sessionTimeout time.Duration // the longest one
+	hasEphemerals  bool
+}
+
+func newRecorder(rules []*fault.Rule, withDefaults bool) (*recorder, error) {
+	r := &recorder{}
+	for _, rule := range rules {
+		r.addRule(rule, true)
+	}
+	if withDefaults {
+		for _, text := range defaultRules {
+			rule, err := fault.Parse(text)
+			if err != nil {
+				return nil, err
+			}
+			r.addRule(rule, false)
+		}
+	}
+	return r, nil
+}
+
+func (r *recorder) addRule(rule *fault.Rule, required bool) {
+	if !slices.ContainsFunc(r.rules, func(m *ruleMatches) bool { return m.rule.Text == rule.Text }) {
+		r.rules = append(r.rules, &ruleMatches{rule: rule, required: required})
+	}
+}
+
+func (r *recorder) observe(event traffic.Event) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch e := event.(type) {
+	case *traffic.SessionChange:
+		r.sessionTimeout = max(r.sessionTimeout, e.Timeout)
+	case *traffic.Request:
+		r.addRequest(e)
+	}
+}
+
+func (r *recorder) addRequest(request *traffic.Request) {
+	r.requests++
+	r.hasEphemerals = r.hasEphemerals || isEphemeral(request.Step) || slices.ContainsFunc(request.Parts, isEphemeral)
+	runsBefore := r.runs
+	for _, m := range r.rules {
+		step := m.rule.Match(request)
+		if step == nil {
+			continue
+		}
+		t := target{step.Op, step.Path}
+		if !t.isSkipped(m.rule) {
+			r.runs++
+		}
+		if r.runs <= maxRuns { // rejecting a larger sweep needs only the count
+			m.matches = append(m.matches, match{t, request.Time.Add(-request.Latency)})
+		}
+	}
+	if r.runs > runsBefore {
+		r.selected++
+	}
+}
+
+func isEphemeral(step traffic.Step) bool { return strings.Contains(step.Mode, "ephemeral") }
+
+// timeLimit returns the time after which a run counts as hanging, given the duration of the baseline.
+func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
+	var longestFault time.Duration
+	for _, m := range r.rules {
+		longestFault = max(longestFault, m.rule.Time)
+	}
+	limit := slowdown*baseline + reconnectTime + longestFault
+	if r.hasEphemerals { // correct code may have to wait until an abandoned session expires
+		limit += r.sessionTimeout
+	}
+	return limit.Round(time.Second)
+}
+
+// trials returns a trial for each rule and match, or an error if the sweep would be empty or too large.
+func (r *recorder) trials() ([]trial, error) {
+	if r.runs > maxRuns {
+		return nil, &failure.UsageError{
+			Reason: fmt.Sprintf("--sweep would need %d runs for %d requests, but the limit is %d runs", r.runs, r.selected, maxRuns),
+			Hint:   "narrow it with a rule such as --sweep='lose-reply write /app/**', or send setup and checks to $ZOOCTL_DIRECT_SERVERS",
+		}
+	}
+	var all []trial
+	for _, m := range r.rules {
+		trials := m.trials()
+		if len(trials) == 0 && m.required && r.requests > 0 {
+			return nil, &failure.UsageError{
+				Reason: fmt.Sprintf("--sweep %q matched no request of the command", m.rule.Text),
+				Hint:   "a pattern must match the whole path, including any chroot",
+			}
+		}
+		all = append(all, trials...)
+	}
+	if len(all) == 0 {
+		return nil, &failure.UsageError{
+			Reason: "--sweep: the command sent no requests for its znodes through the proxy",
+			Hint:   "the code under test must connect to $ZK_HOSTS or $ZOOCTL_SERVERS",
+		}
+	}
+	return all, nil
+}
+
+func (m *ruleMatches) trials() (trials []trial) {
+	// The proxy reports a request when it completes, but rules count requests as they arrive.
+	slices.SortStableFunc(m.matches, func(a, b match) int { return a.arrived.Compare(b.arrived) })
+	for i, request := range m.matches {
+		if !request.isSkipped(m.rule) {
+			trials = append(trials, trial{m.rule.At(int64(i + 1)), request.target})
+		}
+	}
+	return trials
+}

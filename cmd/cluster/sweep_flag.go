@@ -1,0 +1,88 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zooctl/zooctl/cmd/cli"
+	"github.com/zooctl/zooctl/cmd/cluster/internal/sweep"
+	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
+	"github.com/zooctl/zooctl/internal/proxy/fault"
+	"github.com/zooctl/zooctl/localcluster"
+)
+
+// defaultSweep is the value that --sweep gets when no rule is given. Help shows it as --sweep[=RULE].
+const defaultSweep = "RULE"
+
+const sweepRuleHint = "for example: --sweep='lose-reply write /app/**'"
+
+// sweepFlag is --sweep[=RULE], which may be repeated.
+type sweepFlag []string
+
+func (f *sweepFlag) addTo(cmd *cobra.Command) {
+	cmd.Flags().Var(f, "sweep", "rerun CMD once for each of its requests and each fault; RULE selects them and may be repeated")
+	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultSweep
+}
+
+// Set adds a rule, which parse checks later.
+func (f *sweepFlag) Set(text string) error {
+	*f = append(*f, text)
+	return nil
+}
+
+// Append, Replace and GetSlice implement pflag.SliceValue, which marks the flag as a list.
+func (f *sweepFlag) Append(text string) error { return f.Set(text) }
+
+func (f *sweepFlag) Replace(texts []string) error {
+	*f = texts
+	return nil
+}
+
+func (f *sweepFlag) GetSlice() []string { return *f }
+
+func (f *sweepFlag) String() string { return strings.Join(*f, "; ") }
+
+// Type returns "" so that help does not show the rule as a separate argument.
+func (f *sweepFlag) Type() string { return "" }
+
+// parse returns the sweep that the command's flags describe.
+func (f *sweepFlag) parse(cmd *cobra.Command, wanted localcluster.Spec) (*sweep.Sweep, error) {
+	switch {
+	case cmd.Flags().Changed("chaos"):
+		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --chaos, because each run must have exactly one fault")
+	case wanted.TLS:
+		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --tls, because the proxy does not accept TLS connections")
+	case wanted.Listen != "":
+		return nil, cli.UsageErrorf(cmd, "--sweep cannot be used with --listen, because its proxy accepts only local connections")
+	case wanted.Ports != nil && len(wanted.Ports) != wanted.Size:
+		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(wanted.Ports), wanted.Size)
+	}
+	s := &sweep.Sweep{Default: slices.Contains(*f, defaultSweep), Ports: wanted.Ports}
+	// An inherited ZOOCTL_TIMEOUT is meant for single commands, and would make healthy runs look like hangs.
+	if text := token.LineOf(cmd).Value("timeout"); text != "" {
+		var timeout cli.Duration
+		if err := timeout.Set(text); err != nil {
+			return nil, cli.UsageErrorf(cmd, "--timeout: %v", err)
+		}
+		s.Timeout = time.Duration(timeout)
+	}
+	for _, text := range *f {
+		if text == defaultSweep {
+			continue
+		}
+		rule, err := fault.Parse(text)
+		if err == nil && rule.HasFrequency() {
+			err = errors.New("the rule must not have a frequency, because the sweep tries every match in turn")
+		}
+		if err != nil {
+			return nil, &cli.UsageError{Reason: fmt.Sprintf("--sweep %q: %v", text, err), Hint: sweepRuleHint}
+		}
+		s.Rules = append(s.Rules, rule)
+	}
+	return s, nil
+}

@@ -1,0 +1,55 @@
+// Command checklock is a scenario for 'zooctl cluster run --sweep'. It checks that go-zookeeper's Lock is free
+// after Unlock, whether or not Lock succeeded.
+package main
+
+import (
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+)
+
+func main() {
+	if err := check(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func connect(variable string) (*zk.Conn, error) {
+	conn, _, err := zk.Connect(strings.Split(os.Getenv(variable), ","), 30*time.Second, zk.WithLogInfo(false))
+	return conn, err
+}
+
+func check() error {
+	direct, err := connect("ZOOCTL_DIRECT_SERVERS")
+	if err != nil {
+		return err
+	}
+	defer direct.Close()
+	if _, err := direct.Create("/lock", nil, 0, zk.WorldACL(zk.PermAll)); err != nil {
+		return err
+	}
+	conn, err := connect("ZK_HOSTS")
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+
+	lock := zk.NewLock(conn, "/lock", zk.WorldACL(zk.PermAll))
+	log.Println("Lock:", lock.Lock())
+	err = lock.Unlock()
+	for errors.Is(err, zk.ErrConnectionClosed) || errors.Is(err, zk.ErrNoServer) {
+		err = lock.Unlock()
+	}
+	log.Println("Unlock:", err)
+
+	holders, _, err := direct.Children("/lock")
+	if len(holders) > 0 {
+		return fmt.Errorf("the lock is still held by %v", holders)
+	}
+	return err
+}
