@@ -44,7 +44,7 @@ func (a *App) OpenGate(cmd *cobra.Command) (*mutation.Gate, error) {
 		return nil, err
 	}
 	if g.Ensemble.Protected && spec.Has(cmd, spec.NeverProtected) {
-		return nil, &Failure{Op: g.Command, Path: g.Ensemble.Name, Err: mutation.ErrProtected, Hint: tryLocally.With()}
+		return nil, &Failure{Err: g.Refusal(mutation.ErrProtected), Hint: tryLocally.With()}
 	}
 	return g, cmp.Or(g.Check(), a.fence(cmd))
 }

@@ -20,8 +20,10 @@ import (
 func newACLWhy(a *cli.App) *cobra.Command {
 	var as []string
 	cmd := &cobra.Command{
-		Use:   "why PATH [--as SCHEME:ID]",
-		Short: "Explain what an identity may do with a znode, and why",
+		Use:        "why PATH [--as SCHEME:ID]",
+		Aliases:    []string{"explain"},
+		SuggestFor: []string{"check", "can-i"},
+		Short:      "Explain what an identity may do with a znode, and why",
 		Long: `Find out what a client may do with a znode, and which ACL entry allows it.
 
 Without --as, the client is this session. The permission to delete a znode is in the ACL of its

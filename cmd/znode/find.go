@@ -34,8 +34,9 @@ type findFlags struct {
 func newFind(a *cli.App) *cobra.Command {
 	var w findFlags
 	cmd := &cobra.Command{
-		Use:   "find [PATH…] [-- CMD [ARG…]]",
-		Short: "Find znodes by name, age, size, owner or ACL",
+		Use:        "find [PATH…] [-- CMD [ARG…]]",
+		SuggestFor: []string{"search", "keys", "scan", "ephemerals"},
+		Short:      "Find znodes by name, age, size, owner or ACL",
 		Long: `Find the znodes at and below PATH that meet all conditions, and list them, delete them
 or run a command for each.
 

@@ -25,8 +25,9 @@ var errUnchanged = errors.New("the command failed; the znode is unchanged")
 func newUpdate(a *cli.App) *cobra.Command {
 	var fields []string
 	cmd := &cobra.Command{
-		Use:   "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
-		Short: "Change a value without overwriting other writers",
+		Use:        "update PATH [--field NAME=VALUE] [-- CMD [ARG…]]",
+		SuggestFor: []string{"patch", "modify"},
+		Short:      "Change a value without overwriting other writers",
 		Long: `Change a value without overwriting the change of another client.
 
 zooctl reads the value, changes it and writes it back. If another client has written meanwhile, it

@@ -50,7 +50,7 @@ const (
 	mirrorTree          hints.Hint = "did you mean `zooctl mirror PATH DIR`?"
 	showIdentitiesOfACL hints.Hint = "did you mean `zooctl acl get PATH`? Identities are part of ACLs"
 	readTree            hints.Hint = "did you mean `zooctl ls -R PATH` or `zooctl export PATH`?"
-	awaitEmptyQueue     hints.Hint = "`zooctl wait PATH/entries --children 0` waits until the queue is empty"
+	awaitEmptyQueue     hints.Hint = "`zooctl wait PATH/entries --children \"=0\"` waits until the queue is empty"
 	manageContexts      hints.Hint = "`zooctl context ls` lists the stored connections, and `zooctl context use NAME` selects one"
 	removeSubtree       hints.Hint = "did you mean `zooctl rm -r PATH`?"
 )

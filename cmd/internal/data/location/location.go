@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/zooctl/zooctl/cmd/internal/data/datadir"
@@ -120,6 +121,10 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		return nil, nil, e.missingDiskPrefix(name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
+	if err != nil && datadir.IsArchive(file) {
+		_ = file.Close() // it was only read
+		return nil, nil, e.archiveError(name)
+	}
 	if err != nil {
 		_ = file.Close() // it was only read
 		return nil, nil, explain(err)
@@ -232,7 +237,11 @@ func (s Side) Snapshot(ctx context.Context, other Side, ignore backup.Ignore) (b
 func (s Side) addValueHint(other Side, err error) error {
 	bad, ok := errors.AsType[*failure.Failure](err)
 	if ok && bad.Hint == "" && errors.Is(err, backup.ErrFormat) && s.Local() && s.Path != "-" && !isDirectory(s.Path) && other.Znode {
-		bad.Hint = storeAsValue.With(other.Path, hints.File(s.Path))
+		path := other.Path
+		if strings.HasSuffix(path, "/") {
+			path += filepath.Base(s.Path)
+		}
+		bad.Hint = storeAsValue.With(path, hints.File(s.Path))
 	}
 	return err
 }

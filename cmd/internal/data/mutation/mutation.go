@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
@@ -20,8 +21,8 @@ import (
 
 // Errors returned when a safeguard rejects a change.
 var (
-	ErrReadOnly  = errors.New("refused: the connection is read-only")
-	ErrProtected = errors.New("refused: the context is protected")
+	ErrReadOnly  = errors.New("the connection is read-only")
+	ErrProtected = errors.New("the context is protected")
 )
 
 // Ensemble describes the target of a change and its safeguards.
@@ -87,11 +88,16 @@ type Gate struct {
 func (g *Gate) Check() error {
 	switch {
 	case g.Ensemble.ReadOnly:
-		return &ops.Error{Op: g.Command, Path: g.Ensemble.Name, Err: ErrReadOnly}
+		return g.Refusal(ErrReadOnly)
 	case g.Ensemble.Protected && !g.Confirmed && !g.onTerminal():
-		return &ops.Error{Op: g.Command, Path: g.Ensemble.Name, Err: ErrProtected}
+		return g.Refusal(ErrProtected)
 	}
 	return nil
+}
+
+// Refusal adds the command and the ensemble to a safeguard's error.
+func (g *Gate) Refusal(safeguard error) error {
+	return &ops.Error{Op: g.Command, Err: fmt.Errorf("%w (%s)", safeguard, g.Ensemble.Name)}
 }
 
 // Admit checks the safeguards, prompting if necessary, for a command whose writes are not known in advance.
