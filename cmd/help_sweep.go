@@ -13,7 +13,7 @@ Otherwise most failures are false alarms. The code under test must connect to ZK
 ZOOCTL_SERVERS. Setup and checks can bypass the faults through ZOOCTL_DIRECT_SERVERS.
 
 --sweep=RULE selects the faults and requests, and may be repeated. RULE is a fault rule without a
-frequency; see 'zooctl help proxy'. The default rules are "lose-reply" and "lose-request write".
+frequency; see 'zooctl help faults'. The default rules are "lose-reply" and "lose-request write".
 
   zooctl cluster run --sweep='lose-reply write /app/**' -- ./check
   zooctl cluster run --sweep --sweep=expire -- ./check

@@ -39,6 +39,7 @@ var topics = []topic{
 	{name: "once", title: "Jobs that must succeed once, or once per period", keywords: "cron", text: onceHelp, appliesTo: hasFlag("once-per")},
 	{name: "fencing", title: "Fencing tokens and late writes", text: fencingHelp},
 	{name: "workers", title: "How workers of queues and pools run a command", text: workersHelp, appliesTo: hasFlag("until-empty")},
+	{name: "faults", title: "Rules that inject faults into requests", text: faultsHelp, appliesTo: hasFlag("fault")},
 	{name: "sweep", title: "Finding client bugs by disturbing each request", text: sweepHelp, appliesTo: hasFlag("sweep")},
 	{name: "keys", title: "The prompt of the shell, and its keys", write: (*helpPage).prompt},
 	{name: "output", title: "Terminals, pipes, JSON and YAML", keywords: "format", text: outputHelp},
