@@ -5,6 +5,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,11 +17,12 @@ func manualPages(t *testing.T) map[string]string {
 	t.Helper()
 	top, _ := filepath.Glob("../*.md")
 	docs, _ := filepath.Glob("../docs/*.md")
+	nested, _ := filepath.Glob("../docs/*/*.md")
 	if len(docs) == 0 {
 		t.Fatal("there are no pages")
 	}
 	pages := make(map[string]string)
-	for _, file := range append(top, docs...) {
+	for _, file := range slices.Concat(top, docs, nested) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

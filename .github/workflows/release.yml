@@ -1,4 +1,4 @@
-# A tag such as v1.2.3 makes a release. CONTRIBUTING.md has what the owner sets up once.
+# A tag such as v1.2.3 makes a release. docs/development/releasing.md describes the one-time setup.
 # Only jobs that can write nothing run the tests and the build. Each of the others can write to one place, and
 # uploads the files that 'make packages' has checked. Actions are pinned, since these jobs hold credentials.
 name: Release
@@ -102,7 +102,7 @@ jobs:
         env:
           TOKEN: ${{ github.token }}
         run: |
-          : "${IMAGE:?set this variable as CONTRIBUTING.md says}"
+          : "${IMAGE:?set this variable as described in docs/development/releasing.md}"
           docker login --username "$GITHUB_ACTOR" --password-stdin "${IMAGE%%/*}" <<<"$TOKEN"
           docker buildx create --use
           docker buildx build --file Containerfile --platform linux/amd64,linux/arm64 --push --metadata-file pushed.json \

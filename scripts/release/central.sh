@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # central.sh REPOSITORY: signs the files of a Maven repository, uploads them as one bundle to Maven Central's
-# Publisher Portal, and waits for its verdict. CONTRIBUTING.md explains the variables.
+# Publisher Portal, and waits for its verdict. docs/development/releasing.md explains the variables.
 set -euo pipefail
 : "${MAVEN_PORTAL:?}" "${MAVEN_TOKEN:?}" "${MAVEN_SIGNING_KEY:?}"
 tmp=$(mktemp -d)
