@@ -82,8 +82,9 @@ def _test_options(request: pytest.FixtureRequest) -> dict[str, object]:
         if marker.args:
             pytest.fail("the marker zookeeper takes keywords only, such as size=3", pytrace=False)
         options.update(marker.kwargs)
-    # A parameter of another type belongs to a fixture that overrides this one.
-    if isinstance(parameter := getattr(request, "param", None), Mapping):
+    # A parameter that is not a mapping of options belongs to a fixture that overrides this one.
+    parameter = getattr(request, "param", None)
+    if isinstance(parameter, Mapping) and all(key in _options.DESCRIPTIONS for key in parameter):
         options.update(parameter)
     return options
 

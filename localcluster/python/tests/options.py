@@ -28,6 +28,15 @@ def test_markers_and_parameters_override_them(zookeeper):
     assert not syncs(zookeeper)
 
 
+class TestOverridingFixture:
+    @pytest.fixture(params=[{"user": "ann"}])
+    def zookeeper(self, zookeeper, request):
+        return zookeeper.connect, request.param
+
+    def test_keeps_its_own_parameter(self, zookeeper):
+        assert zookeeper[1] == {"user": "ann"}
+
+
 @pytest.mark.parametrize(("seed", "value"), [("only-root", b"root"), ("both", b"cwd")])
 def test_a_seed_is_relative_to_the_working_directory_or_the_root(seed, value):
     with shared_zookeeper(size=1, seed=seed) as zookeeper, connect(zookeeper.connect) as zk:
