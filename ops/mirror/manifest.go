@@ -4,7 +4,9 @@ import (
 	"bufio"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
@@ -83,7 +85,7 @@ func (l *manifest) append(line string) error {
 // compact rewrites the log with one line per name, and opens it for appending.
 func (l *manifest) compact() error {
 	var text []byte
-	for name := range l.names {
+	for _, name := range slices.Sorted(maps.Keys(l.names)) { // sorted, so that an unchanged mirror keeps the same file
 		text = append(text, "+"+name+"\n"...)
 	}
 	l.close() // Windows cannot replace an open file
