@@ -178,7 +178,7 @@ func TestWholeNameIsShownDecoded(t *testing.T) {
 	name := "/dubbo%3A%2F%2Fhost%2F" + strings.Repeat("a", 250) + "%3Fside%3Dprovider"
 	fill(t, clustertest.Dial(t, servers), map[string]string{name: ""})
 	s := browse(t, 80, 24, servers, "", name)
-	s.Shows("  dubbo://host/aaa")
+	s.Shows("  dubbo://host/a…side=provider 0 B")
 	s.Send("\r")
 	s.Shows("?side=provider\nstored as /dubbo%3A")
 }
