@@ -46,11 +46,12 @@ var selectorUses = map[string][]selectorUse{
 
 // otherSelectors are not counted, for a reason.
 var otherSelectors = map[string]string{
-	"find --name":      "a condition of a search shows in its answer",
-	"find --iname":     "the same",
-	"find --path":      "the same",
-	"proxy --fault":    "the proxy counts requests, and names a rule without one",
-	"doctor --explain": "an unknown rule is refused",
+	"find --name":         "a condition of a search shows in its answer",
+	"find --iname":        "the same",
+	"find --path":         "the same",
+	"proxy --fault":       "the proxy counts requests, and names a rule without one",
+	"doctor --explain":    "an unknown rule is refused",
+	"cluster run --sweep": "a rule that matches no request is an error: see cluster_sweep.txtar",
 }
 
 var selectorWords = regexp.MustCompile(`PATTERN|SCHEME:ID|RULE|leave out|ignore differences`)
