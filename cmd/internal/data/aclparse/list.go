@@ -46,7 +46,7 @@ func ReadLists(lists []string, passwords Passwords, warn func(string)) ([]wire.A
 			return nil, err
 		}
 		for _, text := range Split(list) {
-			e, err := readPrinted(text, passwords, warn)
+			e, err := readPrinted(text, passwords)
 			if err != nil {
 				return nil, err
 			}
@@ -68,19 +68,15 @@ func CheckGrants(entries []wire.ACL) error {
 	return errtext.New(ErrRefused, "invalid ACL: no entry grants a permission: add letters from cdrwa after the last colon")
 }
 
-// readPrinted is like [Read], but also recognizes the digest entries that servers print: hidden hashes, and
-// the longer hashes of another digestAlg setting.
-func readPrinted(text string, passwords Passwords, warn func(string)) (wire.ACL, error) {
+// readPrinted is like [Read], but explains a hash that the servers have hidden. The longer hashes of another
+// digestAlg setting are rejected, because a base64 password looks the same and would be stored in plain text.
+func readPrinted(text string, passwords Passwords) (wire.ACL, error) {
 	e, err := Read(text, passwords)
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {
 		return e, err
 	}
-	switch user, secret, _ := strings.Cut(e.ID, ":"); {
-	case secret == "x":
+	if user, secret, _ := strings.Cut(e.ID, ":"); secret == "x" {
 		return e, fmt.Errorf("digest:%[1]s:x is a hash that the servers have hidden: read the ACL with the admin permission, or use digest:%[1]s:@FILE", user)
-	case MayBeHash(secret):
-		warn(fmt.Sprintf("the text after digest:%[1]s is stored unchanged, as a hash for another digestAlg; if it is a password, use digest:%[1]s:@FILE", user))
-		return e, nil
 	}
 	return e, err
 }
