@@ -63,6 +63,8 @@ func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
 		// or delete always fails, so it tests the permission without changing anything.
 		_, err := c.Multi(ctx, []wire.MultiOp{examples[need], examples[need]})
 		switch parent := stepOf[need.path]; {
+		case ops.Unanswered(err): // the permission is still unknown, so nothing may be deleted yet
+			return err
 		case !errors.Is(err, ops.ErrNoAuth): // the real writes report any other problem
 		case parent == nil || (parent.want != nil && slices.Equal(parent.now.ACL, parent.want.ACL)):
 			return &ops.Error{Op: "undo", Path: need.path, Err: ops.ErrNoAuth}
