@@ -58,7 +58,8 @@ var faultLines = []faultLine{
 	{text: "import e.yaml /u", before: "zooctl export /t e.yaml", repeatable: true},
 	{text: "apply conf /t --prune", before: "mkdir conf; cp w conf/a; cp w conf/c", repeatable: true},
 	{text: "undo", before: "zooctl rm -r /t", repeatable: true},
-	{text: "acl add /t/a ip:10.0.0.1:r", mayNotKnow: true},
+	// ClickHouse Keeper cannot store an ip entry, or another entry beside world:anyone:cdrwa.
+	{text: "acl add /t/a digest:bob:AAAAAAAAAAAAAAAAAAAAAAAAAAA=:w", given: "zooctl acl set /t/a world:anyone:ra", mayNotKnow: true},
 	{text: "acl set /t/a world:anyone:ra", mayNotKnow: true},
 	{text: "acl rm /t/a ip:10.0.0.1", given: "zooctl acl add /t/a ip:10.0.0.1:r", mayNotKnow: true},
 	{text: "quota set /t --znodes 5", mayNotKnow: true},

@@ -41,7 +41,7 @@ func TestCommandsUseTLS(t *testing.T) {
 		"common suite":                {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /zookeeper && echo yes`, "yes"},
 		"no common suite":             {"{servers: ['" + secure + "'], " + pair + ", tls_ciphers: TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384}", `"$0" exists /`, "do not agree on a TLS version and cipher suite"},
 		"suite of another version":    {"{servers: ['" + secure + "'], " + pair + ", tls_versions: TLSv1.2, tls_ciphers: TLS_AES_128_GCM_SHA256}", `"$0" exists /`, "no allowed suite belongs to an allowed version"},
-		"old version":                 {"{servers: ['" + secure + "'], tls_versions: TLSv1.1}", `"$0" exists /; echo $?`, "want TLSv1.2 or TLSv1.3\n64\n"},
+		"old version":                 {"{servers: ['" + secure + "'], tls_versions: TLSv1.1}", `"$0" exists /; echo $?`, "want TLSv1.2 or TLSv1.3\nhint: example: zooctl exists /app/ready && ./start.sh\n64\n"},
 		"password of the trust store": {"{servers: ['" + secure + "'], tls_ca: ../internal/auth/keystore/testdata/trust.p12, tls_password: 'env:KEY', tls_ca_password: 'env:TRUST'}", `KEY=other TRUST=apassword "$0" exists /`, "that of the server: x509"},
 		"no TLS":                      {"{servers: ['" + secure + "']}", `"$0" exists /; echo $?`, "connect " + secure + ": no server can be reached: the server expects TLS on this port\nhint: --tls "},
 		"TLS on plain":                {"{servers: ['" + plain + "'], " + pair + "}", `"$0" exists /; echo $?`, "the server does not use TLS on this port\nhint: --tls=false "},
