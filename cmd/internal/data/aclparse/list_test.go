@@ -33,6 +33,7 @@ func TestMistypedEntryIsNeverSilent(t *testing.T) {
 	for _, list := range []string{
 		"", "sasl:kafka:all", "sasl:kafka:RW", "sasl:kafka:rwx", "sasl:kafka:r,w", "sasl:kafka:r,", "x509:CN=a:read", "sasl:kafka:",
 		"world:anyone:", "digest:bob:x:r", "/a\tsasl:a:r\n/b\tsasl:b:r",
+		"digest:ann:" + strings.Repeat("A", 43) + "=:r", // may be a base64 password
 	} {
 		if got, _, err := readList(list); err == nil {
 			t.Errorf("%q is accepted as %q", list, got)
@@ -40,7 +41,6 @@ func TestMistypedEntryIsNeverSilent(t *testing.T) {
 	}
 	for _, list := range []string{
 		"sasl:kafka:hunter2", "sasl:kafka:hunter2:r", "sasl:kafka,bob:r", "sasl:kafka:31", "x509:CN=a:cdrwq", "auth:r", "auth::read",
-		"digest:ann:" + strings.Repeat("A", 43) + "=:r",
 	} {
 		if _, warnings, err := readList(list); err != nil || warnings == "" || strings.Contains(warnings, "hunter2") {
 			t.Errorf("%q: warnings %q, error %v", list, warnings, err)
