@@ -113,8 +113,6 @@ func TestAdminPermissions(t *testing.T) {
 				start = startApacheAdmin
 			}
 			clients, admins := start(t, 1)
-			c := wiretest.Connect(t, clients[0], 20_000)
-			c.Must(wire.OpAuth, &wire.AuthRequest{Scheme: "digest", Auth: []byte("ann:hers")})
 			for _, x := range []struct {
 				root    []wire.ACL
 				allowed string
@@ -124,6 +122,9 @@ func TestAdminPermissions(t *testing.T) {
 				{[]wire.ACL{everybody(wire.PermRead), {Perms: wire.PermAll, Scheme: "ip", ID: "127.0.0.1"}, ann}, "ip,digest ann:hers"},
 				{[]wire.ACL{ann}, "digest ann:hers"},
 			} {
+				// This client sends no pings, so its session can expire during the HTTP requests below.
+				c := wiretest.Connect(t, clients[0], 20_000)
+				c.Must(wire.OpAuth, &wire.AuthRequest{Scheme: "digest", Auth: []byte("ann:hers")})
 				c.Must(wire.OpSetACL, &wire.SetACLRequest{Path: "/", ACL: x.root, Version: -1})
 				for _, auth := range []string{"", "ip", "digest ann:hers", "digest bob:his", "world anyone", "super x", "x509", "sasl ann"} {
 					known := strings.HasPrefix(auth, "ip") || strings.HasPrefix(auth, "digest")
