@@ -24,7 +24,7 @@ import (
 // tree then keeps a server busy at most a fifth of the time.
 const pauseFactor = 4
 
-// followStatus implements 'status -f'. It runs until it is interrupted.
+// followStatus implements 'status -f'. It runs until it is interrupted or fails.
 func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) error {
 	ctx, stop := cli.WhileRead(cmd.Context(), a.Out)
 	defer stop()

@@ -94,7 +94,7 @@ func (v *view) invalidate() {
 	}
 }
 
-// refresh reads all stale sources at the same time, until none is stale.
+// refresh concurrently rereads the stale sources that are due, until none remains.
 func (v *view) refresh(ctx context.Context) error {
 	for {
 		var reads []func(context.Context) error

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 )
 
-// The code in this file runs in a subreaper, a fork that lacks Go's other threads and must not enter the
+// Most code in this file runs in a subreaper, a fork that lacks Go's other threads and must not enter the
 // runtime. Nothing here may allocate or grow the stack, and all signals stay blocked.
 
 // sharedState is the memory that a watchdog shares with a subreaper. The watchdog writes to it only while the
