@@ -28,8 +28,8 @@ var (
 	fishScript string
 )
 
-// CompletionScript writes the script that completes commands of Tree in a shell: bash, zsh,
-// fish or powershell. It returns false if there is none for that shell.
+// CompletionScript writes the Tab completion script for shell, which is bash, zsh, fish or powershell. root
+// is the result of [Tree]. ok is false for any other shell.
 func CompletionScript(root *cobra.Command, shell string, out io.Writer) (ok bool, err error) {
 	switch shell {
 	case "bash":
@@ -82,7 +82,7 @@ bash needs nothing else. zsh needs compinit first.`,
 type bashLine struct {
 	line  string // the text before the cursor
 	word  string // the suffix of line that bash replaces; bash also splits words at ":" and "="
-	width int    // the terminal's width, if bash only lists the suggestions
+	width int    // the terminal width if bash is listing the suggestions, or 0 if it is inserting one
 }
 
 // completeBash prints one suggestion per line. If there are none and the word may be a file name, it fails so
@@ -106,7 +106,8 @@ func completeBash(a *cli.App, cmd *cobra.Command, t bashLine) error {
 	return err
 }
 
-// candidates formats the suggestions for bash to insert or list. raw is the current word as typed.
+// candidates formats the suggestions for bash to insert or list. rawWord is the current word as typed,
+// including quotes and backslashes.
 func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
 	kept, ok := strings.CutSuffix(raw, t.word) // the prefix that bash does not replace
 	if !ok {
@@ -135,8 +136,8 @@ func (t bashLine) candidates(raw string, list []shell.Suggestion) []string {
 		}
 		answers = append(answers, strings.TrimPrefix(text, kept))
 	}
-	// bash inserts the common prefix of all suggestions. That may end within a backslash escape, unless one
-	// suggestion ends before it.
+	// bash inserts the common prefix of all suggestions, which could end in the middle of a backslash escape.
+	// Add the correctly escaped prefix as an extra suggestion to prevent that.
 	if common, _, ok := shell.Complete(raw, cli.CommonPrefix(texts...)); ok && len(answers) > 1 && t.width == 0 {
 		if common = strings.TrimPrefix(common, kept); cli.CommonPrefix(answers...) != common {
 			answers = append(answers, common)

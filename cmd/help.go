@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// Help is as wide as the window, within these limits.
+// Help text is wrapped to the terminal width, within these limits.
 const (
 	minHelpWidth     = 40
 	defaultHelpWidth = 80
@@ -58,7 +58,7 @@ word is looked up in all help pages.`,
 			return names, cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && a.Shell.Typed != nil { // at the prompt
+			if len(args) == 0 && a.Shell.Typed != nil { // in the interactive shell
 				args = []string{"keys"}
 			}
 			if len(args) == 0 {
@@ -69,11 +69,12 @@ word is looked up in all help pages.`,
 	}
 }
 
-// showHelp prints the help of cmd to stdout, because the user asked for it.
+// showHelp prints the help page of cmd to stdout.
 func showHelp(ctx context.Context, a *cli.App, cmd *cobra.Command) error {
 	return showPage(ctx, a, func(p *helpPage) { p.command(cmd) })
 }
 
+// showPage builds a help page with fill and prints it, through a pager if necessary.
 func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
 	columns, _ := a.Window()
 	p := helpPage{width: min(max(cmp.Or(columns, defaultHelpWidth), minHelpWidth), maxHelpWidth)}
@@ -84,7 +85,7 @@ func showPage(ctx context.Context, a *cli.App, fill func(*helpPage)) error {
 	})
 }
 
-// command adds the help of cmd.
+// writeCommand writes the help page of cmd.
 func (p *helpPage) command(cmd *cobra.Command) {
 	if !cmd.HasParent() {
 		p.overview(cmd)
@@ -157,7 +158,7 @@ func synopsis(cmd *cobra.Command) string {
 	return line
 }
 
-// commands lists the commands below cmd, by group where they have one.
+// writeSubcommands lists the subcommands of cmd, under group headings if cmd has groups.
 func (p *helpPage) commands(cmd *cobra.Command) {
 	list := func(title, id string) {
 		p.heading(title)
@@ -175,7 +176,8 @@ func (p *helpPage) commands(cmd *cobra.Command) {
 	}
 }
 
-// codes adds the meanings of the exit codes in only, or of all exit codes if only is nil.
+// writeExitCodes lists exit codes with their meanings. If only is not nil, it restricts the list to those
+// codes.
 func (p *helpPage) codes(only []int) {
 	const column = 9
 	for _, c := range exit.Meanings {

@@ -7,7 +7,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// mainCommands are the commands that the overview describes, grouped by use. It lists the others by name.
+// mainCommands are the commands that 'zooctl --help' lists with a description, grouped by purpose. All other
+// commands are listed by name only.
 var mainCommands = []struct{ title, names string }{
 	{"Everyday commands", "shell ls get set create rm watch"},
 	{"Znodes", "tree browse stat find grep du edit cp mv acl undo"},

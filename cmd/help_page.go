@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// helpPage is a page of help with no line wider than width.
+// helpPage builds a help page, wrapping its lines to width columns.
 type helpPage struct {
 	strings.Builder
 	width int
@@ -29,7 +29,7 @@ func (p *helpPage) prose(text string) {
 		}
 		flush()
 		label := len(line) - len(strings.TrimLeft(line, " "))
-		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 { // a term and its meaning
+		if gap := strings.LastIndex(line, "  "); gap > label && gap < p.width/2 { // a two-column list item: indent continuation lines to the second column
 			label = gap + 2
 		}
 		p.hanging(line[:label], line[label:])
@@ -60,7 +60,8 @@ func (p *helpPage) item(term string, column int, meaning string) {
 
 func (p *helpPage) heading(title string) { p.WriteString("\n" + title + ":\n") }
 
-// example adds a command line. It breaks a long one so that sh reads the same words.
+// writeExample writes an example command. A long command is split with backslash continuations, so that it
+// can still be pasted into sh.
 func (p *helpPage) example(line string) {
 	const indent = "    "
 	if text := strings.TrimSpace(line); strings.HasPrefix(text, "#") {

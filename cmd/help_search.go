@@ -37,7 +37,8 @@ func showNamedHelp(ctx context.Context, a *cli.App, root *cobra.Command, words [
 	return showHelp(ctx, a, at)
 }
 
-// showMatches shows the only page that is about query, or else lists the best matches.
+// showMatches shows the results of a help search. If one page is clearly the best match, it shows that page.
+// Otherwise it lists the best matches.
 func showMatches(ctx context.Context, a *cli.App, root *cobra.Command, query string, matches []guess.Match) error {
 	const maxMatches, column = 12, 22
 	if best := matches[0]; len(matches) == 1 || (best.IsSubject() && !matches[1].IsSubject()) {

@@ -57,6 +57,7 @@ func takes(kinds ...spec.Kind) func(*cobra.Command) bool {
 	}
 }
 
+// topicsOf returns the help topics that cmd's page links to.
 func topicsOf(cmd *cobra.Command) []topic {
 	declared := spec.Of(cmd).Topics
 	return slices.DeleteFunc(slices.Clone(topics), func(t topic) bool {

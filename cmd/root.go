@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// newRoot builds the command tree for a's command line, or the complete tree if there is none. It does no
-// I/O. Each tree is used for a single invocation.
+// newRoot builds the command tree that the current command line needs, or the complete tree if there is no
+// command line. It does no I/O. Each tree is used for a single invocation.
 func newRoot(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "zooctl",
@@ -80,9 +80,9 @@ machines, and runs local ensembles for tests.`,
 
 const pipeToShell hints.Hint = "`zooctl shell` runs commands from stdin"
 
-// impliedShell handles a line that selects an ensemble but has no command. On a terminal it opens the shell,
-// like zkCli.sh and psql. In a script, the command may be missing because a variable is empty, so stdin must
-// not be executed.
+// runWithoutCommand handles a command line that selects an ensemble but has no command, such as "zooctl -z
+// HOST". On a terminal it opens the shell, like zkCli.sh and psql. In a script, the command may be missing
+// because a variable is empty, so it prints help and a warning instead of executing stdin.
 func impliedShell(a *cli.App, root *cobra.Command) error {
 	if stdin, ok := a.In.(*os.File); !ok || !isTerminal(stdin) || !a.Terminal {
 		defer a.Warn("no command was given, so nothing was run; " + a.Addressed(pipeToShell.With()))
@@ -113,7 +113,7 @@ func missingCommandError(a *cli.App, root *cobra.Command) error {
 	return &cli.UsageError{Reason: "a command is missing: flags do not carry over to later lines", Hint: hint}
 }
 
-// App is the input, output and settings of one command line.
+// App holds the streams and settings of one invocation.
 type App = cli.App
 
 // Tree returns the complete command tree for documentation generators. The commands must not be run.
@@ -123,7 +123,7 @@ func Tree() *cobra.Command {
 	return newRoot(&a)
 }
 
-// Synopsis returns the usage line of a command of Tree.
+// Synopsis returns the usage line of cmd, which must come from [Tree].
 func Synopsis(cmd *cobra.Command) string { return synopsis(cmd) }
 
 // Topics returns the text of each help topic, keyed by name.
@@ -138,7 +138,8 @@ func Topics() map[string]string {
 	return pages
 }
 
-// ExitCodes returns a line for each exit code of a command of Tree; for the root command, all exit codes.
+// ExitCodes describes the exit codes that cmd declares, one per line. For the root command it describes all
+// exit codes. cmd must come from [Tree].
 func ExitCodes(cmd *cobra.Command) string {
 	b := helpPage{width: math.MaxInt}
 	if codes := spec.Of(cmd).ExitCodes; codes != nil || !cmd.HasParent() {

@@ -16,7 +16,7 @@ const maxHeld = 16 << 20
 // the output appears above it and the editor redraws the line.
 type backgroundOutput struct {
 	out  io.Writer
-	busy func() bool // a command uses the terminal
+	busy func() bool // reports whether a foreground command is using the terminal; may be nil
 
 	mu              sync.Mutex
 	pending         []byte
@@ -70,7 +70,7 @@ func (w *backgroundOutput) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// show writes the complete lines.
+// flushLocked writes the complete lines in the buffer and wakes blocked writers. The caller holds mu.
 func (w *backgroundOutput) show() error {
 	close(w.flushed)
 	w.flushed = make(chan struct{})
@@ -83,8 +83,8 @@ func (w *backgroundOutput) show() error {
 	return err
 }
 
-// setInterrupt sets the function that interrupts the editor, or nil if no line is being typed, and shows the pending
-// output.
+// setInterrupt registers the function that interrupts the line editor, and flushes the buffered output. Pass
+// nil when no line is being edited.
 func (w *backgroundOutput) setInterrupt(typing func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

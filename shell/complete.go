@@ -112,7 +112,8 @@ func isSelectionKey(key prompt.Key) bool {
 	return key == prompt.Tab || key == prompt.BackTab || key == prompt.Up || key == prompt.Down
 }
 
-// suggest returns the known suggestions for the line of a document.
+// suggest returns the suggestions that are currently available for the text before the cursor, and requests
+// new ones if needed.
 func (c *completer) suggest(doc prompt.Document) []prompt.Suggest {
 	line := doc.TextBeforeCursor()
 	if line != c.shownFor {
@@ -157,7 +158,8 @@ func (c *completer) isPending(line string) bool {
 	return c.pendingLine != "" && c.pendingLine == line
 }
 
-// find returns the suggestions for a line if they are known or come within keyTimeout.
+// lookup returns the suggestions for line. It returns false if they do not arrive within suggestionWait; the
+// editor is then woken when they do.
 func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	c.mu.Lock()
 	lateResult, pending := c.lateResult, c.pendingLine == line && line != "" && !c.outdated
@@ -189,7 +191,7 @@ func (c *completer) find(line string, words []string) ([]Suggestion, bool) {
 	return q.list, q.answered
 }
 
-// completionRequest is a call of Complete. The completer's mu protects it.
+// completionRequest is one call to Shell.Complete. Its result fields are guarded by completer.mu.
 type completionRequest struct {
 	done      chan struct{}
 	later     chan struct{} // closed when Complete calls Later
@@ -291,7 +293,7 @@ func (c *completer) commonPart(line string) string {
 			common = common[:len(common)-size]
 		}
 	}
-	common = strings.TrimRight(common, ";") // whether it needs a backslash depends on what follows
+	common = strings.TrimRight(common, ";") // omit trailing semicolons, whose escaping depends on the text that follows
 	_, raw := splitPartial(line)
 	text, _, ok := continueTyped(raw, common)
 	if rest, continues := strings.CutPrefix(text, raw); ok && continues && common != "" {
@@ -300,7 +302,7 @@ func (c *completer) commonPart(line string) string {
 	return ""
 }
 
-// printable replaces control characters.
+// replaceControlChars replaces each control character in text with U+FFFD.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {

@@ -15,21 +15,21 @@ import (
 type editing struct {
 	cut         string // the kill buffer, inserted by Ctrl-Y
 	afterCut    string // the line after the last cut; if it is unchanged, the next cut extends the kill buffer
-	argument    string // the word that Alt-. last inserted
+	argument    string // the word last inserted by Alt-. (insert last argument)
 	afterAlt    string // the line after that insertion
-	argumentAt  int    // the history index that argument came from
+	argumentAt  int    // the index of the history line that lastArg came from
 	menuClosed  bool   // Esc closed the menu; reset when the line changes
-	seen        string // the line at the last key
-	draft       string // the line at the last key that was not Up or Down
+	seen        string // the line after the previous key press
+	draft       string // the text that the user typed, as opposed to a line recalled with Up or Down
 	recalled    bool   // the line is from the history
 	wantsEditor bool   // the user has asked for $EDITOR
-	edited      string // the line as $EDITOR has saved it
+	edited      string // the text that replaceLineKey puts into the line, from $EDITOR or a history reference
 	hint        hint
 	changes     undoStack
 
 	menu         *menu  // nil if there are no suggestions
 	justSelected bool   // the current key selected a menu entry
-	expandedFor  string // the line whose menu may fill the window
+	expandedFor  string // the line for which the user entered the menu, which may then use the whole window
 }
 
 // editingKeys returns the bindings for the synthetic editing keys in keys.go.
@@ -113,7 +113,8 @@ func transpose(b *prompt.Buffer) {
 	b.InsertText(string([]rune{pair[1], pair[0]}), false, true)
 }
 
-// moveDown enters the menu, unless the user is going through the history.
+// moveDown handles the Down key when no suggestion is selected. It ends a history search, or else enters the
+// menu. If there is no menu or the user is browsing the history, it moves to the next history entry.
 func (e *editor) moveDown(b *prompt.Buffer) {
 	switch {
 	case e.search != nil:
@@ -166,7 +167,8 @@ func (e *editor) paste(b *prompt.Buffer) {
 	b.InsertText(toEditor(text), false, true)
 }
 
-// trackChange opens the menu again when the line changes, and limits Up to lines that begin like it.
+// trackChange updates the editing state when the line changes. It re-enables the menu, and restricts history
+// navigation to entries that start with the typed text.
 func (e *editor) trackChange(doc prompt.Document) {
 	if doc.Text == e.seen {
 		return
@@ -180,7 +182,7 @@ func (e *editor) trackChange(doc prompt.Document) {
 	e.recalled = doc.Text != e.draft
 }
 
-// offerHistory makes Up and Down go through the earlier lines that begin with a text.
+// filterHistory restricts Up and Down to the history entries that start with prefix.
 func (e *editor) offerHistory(begin string) {
 	begin = fromEditor(begin)
 	var lines []string

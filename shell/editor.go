@@ -29,16 +29,16 @@ type editor struct {
 	completer    *completer
 	prompt       *prompt.Prompt
 	writer       *writer
-	prefix       string // the prompt
+	prefix       string // the prompt being displayed
 	normalPrompt string // the prompt while there is no search
 	dangerous    bool   // draw the prompt as a warning; see Shell.Warn
 
 	// Only go-prompt's loop and its callbacks use the fields below.
 	text         string // the line being edited
-	entered      bool   // Enter has ended the line
+	entered      bool   // the line was submitted with Enter
 	leaving      bool   // make go-prompt's Input return without submitting the line
 	continuation bool   // the line continues a statement
-	dropped      bool   // Ctrl-C has dropped the statement
+	dropped      bool   // Ctrl-C discarded a multi-line statement
 	stopping     bool   // Ctrl-Z was pressed
 	accepted     string // the line after a single suggestion is accepted
 	suffix       string // text to insert after the accepted suggestion
@@ -133,7 +133,7 @@ func (e *editor) read(ctx context.Context, continuing bool) (line string, more b
 	}
 }
 
-// updatePrompt updates the prompt.
+// updatePrompt recomputes the prompt text and whether to draw it as a warning.
 func (e *editor) updatePrompt() {
 	e.normalPrompt = ""
 	if e.Prompt != nil {
@@ -180,7 +180,7 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 	switch {
 	case doc.Text == "" && doc.LastKeyStroke() == 0:
 		return nil // go-prompt passes an empty document to reset its list
-	case e.justSelected: // keep the menu of the typed text
+	case e.justSelected: // a menu entry was just written into the line; keep the existing menu
 		e.justSelected, e.hint, e.writer.hint = false, hint{}, ""
 	default:
 		e.trackChange(doc)
@@ -201,7 +201,7 @@ func (e *editor) beforeDraw(doc prompt.Document) []prompt.Suggest {
 
 // suggest returns the menu for a line, or nil if it has none.
 func (e *editor) suggest(doc prompt.Document) *menu {
-	if e.continuation { // the text is part of a value
+	if e.continuation { // a continuation line is usually part of a value, so offer no completions
 		return nil
 	}
 	line, list := doc.TextBeforeCursor(), e.completer.suggest(doc)
@@ -244,7 +244,7 @@ func (e *editor) set(option prompt.Option) {
 	_ = option(e.prompt) // cannot fail
 }
 
-// width returns the number of columns of a text.
+// displayWidth returns the number of terminal columns that text occupies, as measured by go-prompt.
 func width(text string) int {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return len(text)
@@ -254,13 +254,13 @@ func width(text string) int {
 	return b.DisplayCursorPosition()
 }
 
-// firstTab inserts the common prefix of all suggestions. If there is nothing to insert, it passes the key
-// to tab, which selects a suggestion. If the suggestions are still pending, it briefly delays further
-// keys.
+// handleFirstTab handles Tab when no suggestion is selected. It inserts the common prefix of all suggestions.
+// If there is nothing to insert, it passes the key to handleTab, which selects a suggestion. If the
+// suggestions are still pending, it briefly delays further keys.
 func (e *editor) firstTab(b *prompt.Buffer) {
 	defer e.term.release(false)
 	e.menuClosed = false
-	if e.continuation && e.search == nil { // the text is part of a value
+	if e.continuation && e.search == nil { // a continuation line is usually part of a value, so insert a literal tab
 		b.InsertText(toEditor("\t"), false, true)
 		return
 	}
@@ -305,7 +305,8 @@ func (e *editor) tab(b *prompt.Buffer) {
 	e.term.inject(acceptKey)
 }
 
-// dropStatement makes Ctrl-C drop the previous lines of the statement too.
+// discardStatement handles Ctrl-C. It resets the editing state and, in a multi-line statement, also discards
+// the earlier lines.
 func (e *editor) dropStatement(*prompt.Buffer) {
 	e.editing, e.writer.hint = editing{cut: e.cut}, ""
 	e.completer.reset()

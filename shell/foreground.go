@@ -13,7 +13,7 @@ import (
 // foreground routes an interactive shell's signals to the foreground activity: the running command, or the
 // wait for input. Background jobs never receive them.
 type foreground struct {
-	childHasSignals func() bool // may be nil
+	childHasSignals func() bool // reports whether a child process is handling signals; may be nil
 
 	mu     sync.Mutex
 	cancel context.CancelFunc // cancels the foreground activity; nil if there is none

@@ -28,7 +28,8 @@ func Fuzzy(names []string, text string, n int) []string {
 	return slices.Concat(near, far[:min(len(far), n-len(near))])
 }
 
-// inOrder reports whether a name contains the characters of a text in their order.
+// hasSubsequence reports whether name contains all characters of text in order, though not necessarily
+// adjacent.
 func inOrder(name, text string) bool {
 	for _, r := range text {
 		i := strings.IndexRune(name, r)

@@ -102,7 +102,7 @@ func (h *highlighter) addCommand(tokens []token, after string) {
 func (h *highlighter) nameStyles(tokens []token, after string) []palette.Style {
 	styles := make([]palette.Style, len(tokens))
 	switch {
-	case after == ">", after == ">>", after == "<": // a file
+	case after == ">", after == ">>", after == "<": // a redirection target is a file name, not a command
 		return styles
 	case h.system, after == "|":
 		styles[0] = palette.Command // assume it is valid; only sh can tell
@@ -130,7 +130,7 @@ func (h *highlighter) isInvalid(t token) bool {
 
 var (
 	flagName = lazyregexp.New(`^--?[A-Za-z][\w.-]*=?`)
-	// quotedPart matches an escaped character, or quotes with their text. The last quote may be missing.
+	// quotedPartPattern matches a backslash escape or a quoted string, whose closing quote may be missing.
 	quotedPart = lazyregexp.New(`(?s)\\.|\$'(?:\\.|[^'])*'?|'[^']*'?|"(?:\\.|[^"])*"?`)
 )
 

@@ -40,7 +40,8 @@ func (e *editor) hintKeys() []prompt.KeyBind {
 	return keys
 }
 
-// hintAfter returns the rest of the hint, unless the key has changed the line by accepting a suggestion.
+// remainingHint returns the part of the hint that has not been typed, or "" if the line has changed since the
+// hint was computed.
 func (e *editor) hintAfter(b *prompt.Buffer) string {
 	if b.Text() != e.hint.typed {
 		return ""

@@ -25,9 +25,9 @@ const maxLinks = 10
 
 // history contains the typed lines, oldest first, and writes them to a file.
 type history struct {
-	file  string // "" if they are not stored
+	file  string // "" if the history is not saved
 	lines []string
-	fail  func(error) // called if they cannot be stored
+	fail  func(error) // called if the file cannot be read or written; may be nil
 }
 
 // openHistory reads the file, which may not exist. If the file cannot be read or written, the shell works
@@ -76,8 +76,8 @@ func (h *history) disableSaving(err error) {
 	}
 }
 
-// errNotOwned means that the history is not a regular file of this user, but a device, a pipe, or a file or
-// link of another user. As root, a shell could otherwise overwrite any file through such a link.
+// errNotOwned means that the history file is a device or pipe, or that it or a link to it belongs to another
+// user. Without this check, a symbolic link could make a shell running as root overwrite any file.
 var errNotOwned = errors.New("not a regular file of this user")
 
 // resolve follows symbolic links, for example into a dotfiles directory. Every link must belong to the
@@ -100,7 +100,7 @@ func resolve(file string) (string, error) {
 			return "", err
 		}
 		if !filepath.IsAbs(to) {
-			to = filepath.Dir(file) + string(filepath.Separator) + to // Join would remove "..", which may follow a link
+			to = filepath.Dir(file) + string(filepath.Separator) + to // filepath.Join would simplify "..", which is wrong after a symbolic link
 		}
 		file = to
 	}
@@ -120,8 +120,8 @@ func openOwned(file string, flag int) (*os.File, error) {
 	return f, nil
 }
 
-// add adds a line, unless it is empty, begins with a blank (which users do to keep it out) or repeats the last
-// one.
+// add appends line to the history and its file. It skips empty lines, repeats of the previous line, and lines
+// that start with a space, which is how users keep a command out of the history.
 func (h *history) add(line string) {
 	if h == nil || strings.TrimSpace(line) == "" || line[0] == ' ' {
 		return
@@ -140,7 +140,7 @@ func (h *history) add(line string) {
 		return
 	}
 	if info, err := f.Stat(); err == nil && info.Mode().Perm()&0o077 != 0 {
-		_ = f.Chmod(0o600) // the file may be older and readable for others
+		_ = f.Chmod(0o600) // an existing file may be readable by other users
 	}
 	_, err = f.WriteString(storedForm(line))
 	if err := errors.Join(err, f.Close()); err != nil {
@@ -157,5 +157,6 @@ func (h *history) rewrite() {
 	_ = atomicfile.WriteNoFollow(h.file, text) // after a failure the longer file stays, which does no harm
 }
 
-// storedForm returns a command as one line of the file.
+// storedForm encodes command as a single line of the history file. Newlines and other control characters are
+// encoded as by toEditor.
 func storedForm(command string) string { return toEditor(command) + "\n" }

@@ -2,4 +2,5 @@
 
 package shell
 
+// These flags for opening the history file are used only on Linux and macOS.
 const noFollow, noWait = 0, 0

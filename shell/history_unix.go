@@ -8,5 +8,5 @@ import (
 
 const (
 	noFollow = syscall.O_NOFOLLOW
-	noWait   = syscall.O_NONBLOCK // opening a pipe must not wait for its reader
+	noWait   = syscall.O_NONBLOCK // so that opening a named pipe does not block
 )

@@ -55,7 +55,7 @@ func (s *Shell) editable() (*terminal, bool) {
 	return term, true
 }
 
-// loop runs one line after the other.
+// loop reads and runs statements until the shell exits, and returns the exit code.
 func (e *editor) loop(ctx context.Context) int {
 	for {
 		line, more := e.readStatement(ctx)
@@ -105,7 +105,7 @@ func (e *editor) run(ctx context.Context, line string) {
 	ctx, leave := e.foreground.enter(ctx)
 	defer leave()
 	if e.completer.awaitIdle(ctx) && e.evalEntered(ctx, line) == interrupted {
-		fmt.Fprintln(e.Out) // the terminal has shown ^C
+		fmt.Fprintln(e.Out) // start a new line after the ^C that the terminal echoed
 	}
 }
 

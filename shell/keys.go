@@ -18,9 +18,9 @@ const (
 // Synthetic keys that the shell injects. No keyboard sends the last five, which go-prompt recognizes as F23,
 // F24, F21, F22 and F20.
 const (
-	wakeKey   = "\x1b[E"       // makes go-prompt redraw
+	wakeKey   = "\x1b[E"       // makes go-prompt redraw the line
 	leaveKey  = "\x1b[#;2~"    // makes go-prompt's Input return
-	acceptKey = "\x1b[$;2~"    // ends a completed word
+	acceptKey = "\x1b[$;2~"    // appends a space or slash to a completed word
 	tabKey    = "\x1b[ ;2~"    // the first Tab, which inserts the suggestions' common prefix
 	foundKey  = "\x1b[!;2~"    // accepts the line that Ctrl-R has found
 	nameKey   = "\x1b[\x19;2~" // Alt-Backspace, which cuts the last path component
@@ -35,7 +35,7 @@ const (
 	argumentKey = "\x1b[argument"
 	downKey     = "\x1b[down"   // Down while no suggestion is selected
 	editorKey   = "\x1b[editor" // opens the line in $EDITOR
-	editedKey   = "\x1b[edited" // replaces the line with editing.edited
+	editedKey   = "\x1b[edited" // replaces the line with editing.replacementLine
 )
 
 // Synthetic keys that move the selection in the menu. menuKeys binds them.
@@ -98,7 +98,7 @@ type keyDecoder struct {
 
 // add appends input.
 func (k *keyDecoder) add(b []byte) {
-	const kept = maxLine + longestEscape // enough to see that a pasted text is too long
+	const kept = maxLine + longestEscape // truncate a huge paste, keeping enough to detect that it is too long
 	if n := len(k.pending); n > kept+len(pasteEnd) && k.inPaste() {
 		k.pending = append(k.pending[:kept], k.pending[n-len(pasteEnd):]...)
 	}
@@ -185,8 +185,8 @@ func keyLen(b []byte) int {
 // longestEscape is the maximum length of an escape sequence.
 const longestEscape = 32
 
-// escapeLen returns the length of an escape sequence, or 0 if it is incomplete: CSI or SS3 of ECMA-48, or ESC
-// and one character.
+// escapeLen returns the length of the escape sequence at the start of b, or 0 if it is incomplete. It
+// recognizes ECMA-48 CSI and SS3 sequences, and ESC followed by one character.
 func escapeLen(b []byte) int {
 	if len(b) == 1 {
 		return 0

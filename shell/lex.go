@@ -183,8 +183,9 @@ func redirection(text string) string {
 	return m[1]
 }
 
-// jsonEnd returns the end of the JSON object or array at offset from, or 0 if there is none. A value without
-// quotes needs no special treatment.
+// jsonEnd returns the end offset of the JSON object or array that starts at offset from, or 0 if there is
+// none. JSON is lexed as one literal word so that it keeps its quotes. JSON that contains no quotes does not
+// need that, and also yields 0.
 func (l *lexer) jsonEnd(from int) int {
 	if l.dialect != native || from < l.noJSON || (l.line[from] != '{' && l.line[from] != '[') {
 		return 0
@@ -218,22 +219,22 @@ func (l *lexer) semicolon(i int) bool {
 type wordReader struct {
 	*lexer
 	from, at int
-	first    bool // it is the name of a command
+	first    bool // the word is in command name position
 	text     strings.Builder
 	quote    string // the open quote
 	opened   int    // offset of the open quote
 
-	bare              bool // there are characters without a quote or backslash
+	bare              bool // the word has characters that are neither quoted nor escaped
 	quoted            bool // some part is quoted
-	quotedName        bool // the word starts with a path component that requires its quotes
+	quotedName        bool // the word starts with a quoted path component, as in 'a b'/c
 	closed            bool // a quote has just been closed
 	usefulBackslash   bool // there is a backslash before a character that needs one
 	needlessBackslash bool // there is a backslash before a character that needs none in any shell
 	doubled           bool // there are two backslashes in a row
-	misplaced         int  // offset of the first quote or backslash that may be literal, or -1
+	misplaced         int  // offset of the first quote or backslash that the user may have meant literally, or -1
 	dangling          bool // the last character is a backslash
 
-	unspaced []int // as in token
+	unspaced []int // see token.operatorOffsets
 }
 
 func (w *wordReader) read() {
@@ -281,8 +282,9 @@ func (w *wordReader) isPath() bool { return w.quotedName || strings.HasPrefix(w.
 // flagBefore matches the text before the quoted value of a flag: --name= or -n.
 var flagBefore = lazyregexp.New(`^(--?[A-Za-z][\w.-]*=|-[A-Za-z])$`)
 
-// mayQuote reports whether a quote at this offset can only be syntax: at the start of the word, after another
-// quote, at the start of a name in a path, or at the start of a flag's value.
+// isQuotePosition reports whether a quote at the current offset is clearly meant as quoting rather than as a
+// literal character. That holds at the start of the word, after another quote, and at the start of a path
+// component, flag value or alias definition.
 func (w *wordReader) mayQuote() bool {
 	return !w.bare || w.closed || (w.isPath() && w.line[w.at-1] == '/') || flagBefore().MatchString(w.line[w.from:w.at]) || w.definesAlias()
 }
@@ -324,7 +326,7 @@ func (w *wordReader) readQuoted(quote string) {
 	w.quote = quote
 }
 
-// shellSpecial are characters that need a backslash in sh and its like, and none here.
+// shellSpecial lists characters that must be escaped in sh and similar shells, but not in this shell.
 const shellSpecial = "$`()*?[]{}~!^;&|<>#"
 
 // backslash reads a backslash and the next character.
@@ -369,7 +371,7 @@ func (w *wordReader) interpret(text string) (string, *SyntaxError) {
 		return text, w.ambiguous("two backslashes before a name are ambiguous", raw, text)
 	case !w.first && !w.quoted && raw != ";" && strings.HasPrefix(w.line[w.at:], ";") && strings.TrimSpace(w.line[w.at+1:]) == "":
 		return text, w.ambiguous("a ; at the end of a line is ambiguous", raw+";", raw)
-	case w.needlessBackslash: // as in C:\temp
+	case w.needlessBackslash: // keep the backslashes, as in C:\temp
 		return raw, nil
 	}
 	return text, nil
@@ -384,8 +386,8 @@ func (w *wordReader) ambiguous(reason, raw, text string) *SyntaxError {
 	return &SyntaxError{Column: max(w.misplaced, w.from) + 1, Reason: reason, fix: form}
 }
 
-// unescape writes the character for an escape of $'…', given without its backslash, and returns the length of
-// the escape.
+// unescape decodes one escape sequence of a $'…' string into b. rest starts after the backslash. It returns
+// the number of bytes of rest that it consumed.
 func unescape(b *strings.Builder, rest string) int {
 	if i := strings.IndexByte(`abeEfnrtv\'"?`, rest[0]); i >= 0 {
 		b.WriteByte("\a\b\x1b\x1b\f\n\r\t\v\\'\"?"[i])

@@ -16,7 +16,8 @@ import (
 const (
 	// cellPadding is the width of the spaces around a name or a description.
 	cellPadding = 2
-	// descriptionRoom is the width that long names leave for descriptions.
+	// reservedDescriptionWidth is the number of columns kept free for descriptions when long names are
+	// shortened.
 	descriptionRoom = 18
 	// noSelection is the value of menu.selected while the line shows what the user typed.
 	noSelection = -1
@@ -82,7 +83,8 @@ func (m *menu) arrange(areaWidth, areaHeight int) {
 		m.labelWidth = max(m.labelWidth, min(width(entry.Text), room))
 		m.descriptionWidth = max(m.descriptionWidth, width(entry.Description))
 	}
-	// The descriptions of a counted list, such as znodes, arrive later and would rearrange the columns.
+	// Omit descriptions from a multi-column list that reports a Total, such as a list of znodes. Those
+	// descriptions arrive asynchronously and would shift the columns.
 	if long && m.sources[0].Total > 0 && 2*(m.labelWidth+cellPadding) <= areaWidth {
 		m.descriptionWidth = 0
 	}
@@ -124,7 +126,7 @@ func (m *menu) draw(areaWidth, height, indent int, colour bool) []string {
 	return append(rows, strings.Repeat(" ", min(indent, areaWidth-width(footer)))+faintText+footer+normalText)
 }
 
-// cell draws entry i so that it can be distinguished from the other labels on its page.
+// drawEntry draws entry i. A long label is shortened so that it still differs from the other labels in page.
 func (m *menu) cell(i int, page []string, colour bool) string {
 	label := pad(elide.Name(palette.Text{Plain: m.labels[i]}, page, m.labelWidth, width).Plain, m.labelWidth)
 	description := ""

@@ -85,8 +85,8 @@ func parse(line string) ([]command, error) {
 // command.
 var toSystem = map[string]string{"|": " ", ">": "cat >", ">>": "cat >>"}
 
-// forSystem returns the text for the system's shell that begins at an operator, and the index of its last
-// token. It ends before the next command of this shell.
+// systemCommandAt returns the system shell command for the pipe or redirection operator tokens[at], and the
+// index of its last token. The command extends to the next separator, such as ";" or "&&".
 func forSystem(line string, tokens []token, at int) (text string, last int, err error) {
 	t := tokens[at]
 	end := len(line)
@@ -131,13 +131,15 @@ func splitPartial(line string) (words []string, raw string) {
 	return typedWords(line, tokens[first:])
 }
 
-// statement is the text of a command that has one or more lines.
+// statement accumulates input lines until they form a complete command. A command continues across lines
+// inside quotes, in a here-document, or after a backslash.
 type statement struct {
 	text strings.Builder
 	more string // if set, only a line containing this text can complete the statement
 }
 
-// add appends a line. It returns true if the statement is complete, or cannot be completed.
+// add appends a line. It returns true if no more lines are needed, because the statement is either complete
+// or invalid.
 func (s *statement) add(line string) bool {
 	begun := s.more != ""
 	if begun {

@@ -48,7 +48,8 @@ func fromEditor(line string) string {
 	return b.String()
 }
 
-// symbol returns the character that the terminal shows for r.
+// displayRune returns a visible symbol for a stand-in, such as ↵ for a newline. Other runes are returned
+// unchanged.
 func symbol(r rune) rune {
 	switch {
 	case !isStandIn(r):

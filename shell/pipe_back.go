@@ -21,7 +21,7 @@ func (s *Shell) splitAtOwnCommand(c command) (stages []string, rest string) {
 	compound := false
 	for i, t := range tokens {
 		if piped && s.ReadsInput(firstWords(tokens[i:])) {
-			if compound { // a | may be inside a loop or parentheses
+			if compound { // keep it as one stage, because a | may be inside a loop or parentheses
 				stages = []string{c.system[:start-1]}
 			}
 			return stages, c.system[t.from:]
@@ -49,8 +49,9 @@ func firstWords(tokens []token) []string {
 	return words
 }
 
-// pipeBack runs a pipeline that leads into a command of this shell. That command starts only after
-// all stages before it have succeeded, so that it never stores the output of a failure.
+// pipeIntoOwnCommand runs a pipeline that feeds one of this shell's own commands. The output is buffered in a
+// temporary file, and that command starts only after all earlier stages have succeeded, so that it never
+// stores the output of a failed program.
 func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []string, rest string) int {
 	readers, status := s.commands(rest)
 	if status != 0 {
@@ -60,7 +61,7 @@ func (s *Shell) pipeBack(ctx context.Context, c command, in io.Reader, stages []
 	if err != nil {
 		return s.fail(err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // only this user can read what may be left
+	defer func() { _ = os.RemoveAll(dir) }() // if removal fails, the directory is still private to this user
 	output, err := os.CreateTemp(dir, "output")
 	if err != nil {
 		return s.fail(err)

@@ -17,8 +17,8 @@ type search struct {
 	whole  bool   // the prompt shows the match untruncated
 }
 
-// findBefore finds the last line before index end that contains the text. It keeps the present line if there
-// is no other.
+// findBefore selects the last history line before index end that contains text. If the search text is
+// unchanged and there is no earlier match, the current match stays selected.
 func (s *search) findBefore(text string, end int) {
 	present, _ := s.match()
 	for i := end - 1; i >= 0 && text != ""; i-- {
@@ -40,7 +40,8 @@ func (s *search) match() (line string, ok bool) {
 	return s.lines[s.at], true
 }
 
-// prompt searches for text, if it has changed, and returns a prompt that leaves room for it in the window.
+// prompt updates the search if text has changed, and returns a prompt that shows the match. The match is
+// truncated so that the prompt and text fit in the window.
 func (s *search) prompt(text string, window prompt.WinSize) string {
 	if text != s.text {
 		s.findBefore(text, len(s.lines))
@@ -56,7 +57,7 @@ func (s *search) prompt(text string, window prompt.WinSize) string {
 	return shown + label
 }
 
-// searchKeys returns the action of Ctrl-R, and the keys that end the search.
+// searchKeys returns the bindings for Ctrl-R and for the keys that end a search.
 func (e *editor) searchKeys() []prompt.KeyBind {
 	keys := []prompt.KeyBind{
 		{Key: prompt.ControlR, Fn: func(b *prompt.Buffer) {

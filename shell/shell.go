@@ -23,7 +23,7 @@ type Suggestion struct {
 	Open        bool   // the word may continue, as after a directory: do not insert a blank after it
 	Parent      bool   // it is a directory with children: insert a / after it
 	Ephemeral   bool   // it is an ephemeral znode, which has a colour of its own
-	Total       int    // in the first suggestion: number of all suggestions, if the list is incomplete
+	Total       int    // set on the first suggestion only: the number of matches, including any omitted from the list
 	Hidden      bool   // it is not shown, and only limits the common prefix that Tab inserts
 }
 
@@ -32,7 +32,7 @@ type Shell struct {
 	In       io.Reader // a terminal for Interactive
 	Out, Err io.Writer
 	Prompt   func() string // shown before each line on a terminal
-	Warn     func() bool   // makes the prompt red, because the next line can do harm; may be nil
+	Warn     func() bool   // reports whether to draw the prompt in red, as a warning that commands can do harm; may be nil
 	History  string        // the file for typed lines; "" for none
 
 	// Run runs the words of a line and returns its status. It reports errors itself.
@@ -46,8 +46,8 @@ type Shell struct {
 	// System runs a line with the system's shell and returns its status. The line reads from in, or from the
 	// input of this shell if in is nil. If System is nil, there is no system shell.
 	System func(ctx context.Context, line string, in io.Reader) int
-	// ReadsInput reports whether the words after a | are a command for Redirect, and not for the system's
-	// shell. It may be nil.
+	// ReadsInput reports whether the words after a "|" are one of this shell's own commands that reads stdin.
+	// Such a command is run with Redirect rather than by the system shell. ReadsInput may be nil.
 	ReadsInput func(words []string) bool
 	// Complete returns the completions of the last word, which is "" at the start of a new word. It must call
 	// [Later] before blocking, and return when ctx is done. Calls never overlap with each other or with Run.
@@ -78,8 +78,8 @@ type Shell struct {
 	// Secret reports whether a line may contain a secret. Such a line is not stored in the history, and no
 	// message repeats it.
 	Secret func(line string) bool
-	// SuspendSignals makes the rest of the program ignore signals, which Interactive handles, until the returned
-	// function is called.
+	// SuspendSignals suspends the rest of the program's signal handling until restore is called, so that
+	// Interactive can handle signals itself.
 	SuspendSignals func() (restore func())
 	// Deprecated: use SuspendSignals.
 	Muffle func() (restore func())
@@ -88,7 +88,7 @@ type Shell struct {
 
 	lastStatus      int // the status of the last command
 	history         *history
-	warnedNoHistory bool // the user knows that the history is not stored
+	warnedNoHistory bool // the warning that the history cannot be saved was printed
 	once            sync.Once
 	background      *backgroundOutput
 	activeCompleter atomic.Pointer[completer] // non-nil while the line editor is active
@@ -146,7 +146,8 @@ func (s *Shell) Eval(ctx context.Context, line string) (status int) {
 	return s.runAll(ctx, commands)
 }
 
-// commands returns the commands of a line, or reports why it is invalid and returns a status.
+// parseAndCheck parses and validates a line. If the line is invalid, it reports the error and returns a
+// nonzero exit code.
 func (s *Shell) commands(line string) ([]command, int) {
 	commands, err := parse(line)
 	if err == nil {
@@ -205,7 +206,7 @@ func (s *Shell) run(ctx context.Context, c command) int {
 	return s.runDirectly(ctx, c, in)
 }
 
-// runDirectly runs a command, and leaves all of its pipeline to the system's shell.
+// runDirectly runs c. If c has a pipeline, the system shell runs all of its later stages.
 func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	switch {
 	case c.background:
@@ -220,7 +221,7 @@ func (s *Shell) runDirectly(ctx context.Context, c command, in io.Reader) int {
 	return s.Run(ctx, c.words)
 }
 
-// brokenPipe is the status of a command after its reader has closed the pipe.
+// exitBrokenPipe is the exit code for SIGPIPE, which a command returns when its reader closes the pipe.
 const brokenPipe = 128 + 13
 
 // pipe runs c with its output piped into the system shell. It returns the system shell's exit code if that is
@@ -238,11 +239,11 @@ func (s *Shell) pipe(ctx context.Context, c command, in io.Reader) int {
 		if status > 128 {
 			cancel() // killed by a signal; only the system shell gets Ctrl-C, since it owns the terminal
 		}
-		_ = r.Close() // read only
+		_ = r.Close() // makes further writes to the pipe fail
 		ended <- status
 	}()
 	status := s.Redirect(ctx, c.words, in, w)
-	_ = w.Close() // nothing is buffered
+	_ = w.Close() // signals EOF to the system shell
 	if status == brokenPipe {
 		status = 0
 	}
@@ -331,14 +332,15 @@ func (s *Shell) lines(ctx context.Context) func(yield func(string, error) bool) 
 	}
 }
 
-// scan reads a line at each request until there are no more.
+// scanOnDemand reads one line from In for each value received on wanted, and sends it on lines. It closes
+// lines at EOF, after an error, or when wanted is closed.
 func (s *Shell) scan(wanted <-chan struct{}, lines chan<- readResult) {
 	defer close(lines)
 	sc := bufio.NewScanner(s.In)
-	sc.Buffer(nil, maxLine+2) // plus the end of the line
+	sc.Buffer(nil, maxLine+2) // leave room for a CRLF
 	for range wanted {
 		if sc.Scan() && len(sc.Bytes()) <= maxLine {
-			lines <- readResult{line: sc.Text()} // the channel has a buffer for it
+			lines <- readResult{line: sc.Text()} // does not block, because the channel is buffered
 			continue
 		}
 		switch err := sc.Err(); {

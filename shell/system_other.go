@@ -17,17 +17,17 @@ import (
 // withStatus prefixes an sh command line so that $? starts out as status.
 func withStatus(status int, line string) string { return fmt.Sprintf("(exit %d)\n%s", status, line) }
 
-// editorLine returns the line that opens a file in the user's editor.
+// editorCommand returns the sh command that opens file in the user's editor.
 func editorLine(file string) string { return "${VISUAL:-${EDITOR:-vi}} " + shellquote.Word(file) }
 
-// feed runs a line of the system's shell that reads in.
+// runSystemWithInput runs line with the system shell, using in as its stdin.
 func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
 	return s.System(ctx, line, in)
 }
 
 // runStages pipes c through stages into output. It returns the exit code of a failed stage, or 0.
 func (s *Shell) runStages(ctx context.Context, c command, in io.Reader, stages []string, output *os.File) int {
-	failures := filepath.Join(filepath.Dir(output.Name()), "failures") // not every sh has pipefail
+	failures := filepath.Join(filepath.Dir(output.Name()), "failures") // failed stages record their exit codes here, because not every sh has pipefail
 	for i, stage := range stages {
 		stages[i] = fmt.Sprintf("{ ( %s\n) || echo $? >> %s; }", stage, singleQuoted(failures))
 	}
@@ -53,7 +53,7 @@ const hasResizeSignal = true
 func hasCapableTerminal() bool {
 	tty, err := os.Open("/dev/tty")
 	if err == nil {
-		_ = tty.Close() // it was only a test
+		_ = tty.Close() // opened only to check that it exists
 	}
 	return err == nil && os.Getenv("TERM") != ""
 }

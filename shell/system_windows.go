@@ -15,12 +15,13 @@ import (
 // withStatus returns the line as it is: cmd.exe has no $?.
 func withStatus(_ int, line string) string { return line }
 
-// editorLine returns the line that opens a file in the user's editor.
+// editorCommand returns the cmd.exe command that opens file in the user's editor.
 func editorLine(file string) string {
 	return cmp.Or(os.Getenv("VISUAL"), os.Getenv("EDITOR"), "notepad") + ` "` + file + `"`
 }
 
-// feed runs a line of cmd.exe that reads in. It does > and >> itself, since Windows has no cat.
+// runSystemWithInput runs line with cmd.exe, using in as its stdin. The parser turns > and >> into a cat
+// command, which Windows lacks, so this function writes the file itself in that case.
 func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
 	name, redirects := strings.CutPrefix(line, toSystem[">"])
 	if !redirects {
@@ -34,7 +35,7 @@ func (s *Shell) feed(ctx context.Context, line string, in io.Reader) int {
 	case name == "/dev/null":
 		name = os.DevNull
 	case len(name) > 2 && strings.Contains(`"'`, name[:1]) && strings.IndexByte(name[1:], name[0]) == len(name)-2:
-		name = name[1 : len(name)-1] // a backslash stays, as in cmd.exe
+		name = name[1 : len(name)-1] // strip the quotes but keep backslashes, as cmd.exe does
 	case strings.ContainsAny(name, " \t\"'<>|"):
 		return s.fail(&SyntaxError{Column: 1, Reason: "> takes the name of one file, in quotes if it has blanks"})
 	}

@@ -60,7 +60,7 @@ func (t *terminal) Setup() error {
 	t.pasted = nil // go-prompt has dropped the keys that it read ahead
 	t.mu.Unlock()
 	t.started.Store(false)
-	for len(t.next) > 0 { // tokens that the last line has not used
+	for len(t.next) > 0 { // drain the tokens left over from the previous line
 		<-t.next
 	}
 	t.releaseDelayed()
@@ -71,9 +71,9 @@ func (t *terminal) Setup() error {
 	return nil
 }
 
-// TearDown restores the original settings. Text that was typed ahead stays.
+// TearDown restores the original terminal settings without discarding type-ahead input.
 func (t *terminal) TearDown() error {
-	_, _ = os.Stdout.WriteString(disableBracketedPaste) // commands read pasted text without marks
+	_, _ = os.Stdout.WriteString(disableBracketedPaste) // commands that read the terminal must not see paste markers
 	t.keyboard.Restore()
 	return nil
 }
@@ -106,7 +106,8 @@ func (t *terminal) GetWinSize() *prompt.WinSize {
 	return &prompt.WinSize{Row: uint16(rows), Col: uint16(columns)}
 }
 
-// maxAhead exceeds the number of keys that go-prompt reads ahead.
+// maxReadAheadKeys is the capacity of terminal.keyReady. It is larger than the number of keys that go-prompt
+// reads ahead, so that sending on that channel never blocks.
 const maxAhead = 1024
 
 // Read returns the next key, or a zero byte if there is none yet.
@@ -160,7 +161,8 @@ func (t *terminal) read() []byte {
 	return key
 }
 
-// A read of more than pasteSize bytes is part of pasted text. The rest follows within pastePause.
+// A read of more than minPasteBytes is assumed to be part of a paste. The rest of the paste is expected
+// within pasteTimeout.
 const (
 	pasteSize  = 1000
 	pastePause = 5 * time.Millisecond
@@ -251,7 +253,7 @@ func (t *terminal) setChoosing(choosing, inColumns bool) {
 }
 
 // blockingKeys are the keys whose handlers may inject a key or change the meaning of later keys. No further
-// key is delivered until the handler calls release. The same applies to the keys in menuMoves.
+// key is delivered until the handler calls unblockKeys. The same applies to the keys in menuMoves.
 var blockingKeys = map[string]bool{"\t": true, tabKey: true, string(rune(keySearch)): true, foundKey: true, pasteBegin: true, downKey: true, editorKey: true}
 
 // typed returns the next typed key. It skips a slash if Tab has already added one.
@@ -307,7 +309,7 @@ func (t *terminal) releaseDelayed() {
 	}
 }
 
-// swallowSlash records that Tab adds a slash to the word.
+// swallowSlash discards the next typed character if it is a slash, because Tab has just inserted one.
 func (t *terminal) swallowSlash() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -11,8 +11,9 @@ import (
 // gap. go-prompt's cursor arithmetic ignores such gaps, so on those lines the writer positions the cursor
 // itself.
 
-// fillGaps returns text with a space in each gap. start is the cell where text begins, and end is the cell
-// after it.
+// fillGaps returns text with a space inserted wherever a wrapped double-width character leaves a gap. start
+// is the screen cell where text begins, counted from the start of the prompt across wrapped rows. end is the
+// cell after text.
 func fillGaps(text string, start, columns int) (filled string, end int) {
 	if len(text) == utf8.RuneCountInString(text) {
 		return text, start + len(text)
@@ -34,7 +35,7 @@ func fillGaps(text string, start, columns int) (filled string, end int) {
 	return b.String(), end
 }
 
-// placeCursor moves the cursor from the end of a line with gaps to where the user types.
+// placeCursor moves the cursor from the end of the line to the editing position, taking gaps into account.
 func (w *writer) placeCursor() {
 	_, cell := fillGaps(w.prefix()+w.beforeCursor, 0, w.columns)
 	w.CursorUp(w.end/w.columns - cell/w.columns)

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/input"
 )
 
-// morePrompt is the prompt for the following lines of a statement.
+// continuationPrompt is the prompt for the second and later lines of a statement.
 const morePrompt = "> "
 
 // interrupted is the status of a line that Ctrl-C has stopped.
@@ -34,7 +34,7 @@ func (s *Shell) runWithoutEditor(ctx context.Context) int {
 			return status
 		}
 		if status == interrupted {
-			fmt.Fprintln(s.Out) // the terminal has shown ^C, or nothing for Ctrl-D
+			fmt.Fprintln(s.Out) // start a new line, since the terminal echoes no newline for Ctrl-C or Ctrl-D
 		}
 		switch {
 		case errors.Is(err, io.EOF):

@@ -43,8 +43,8 @@ func Split(line string) ([]string, error) {
 	return words, nil
 }
 
-// Begun splits an incomplete line of a POSIX shell. The last word, which may be empty, is the one at the end;
-// raw is its original text.
+// Begun splits a partially typed POSIX shell line for completion. The last element of words is the word being
+// typed, which is empty if line ends with a space. raw is that word with its original quotes and backslashes.
 func Begun(line string) (words []string, raw string) {
 	l := lexer{line: line}
 	return typedWords(line, l.tokens())
@@ -70,6 +70,7 @@ func Quote(words []string) string {
 	return strings.Join(quoted, " ")
 }
 
+// quote returns w unchanged if the shell reads it as a single literal word, and in single quotes otherwise.
 func quote(w string) string {
 	if w != "" && !strings.ContainsAny(w, " \t\n\r'\"\\") && w[0] != '#' && w[0] != '!' && w != "$?" && !strings.HasPrefix(w, "<<") && !strings.HasSuffix(w, ";") && !operators[w] && redirection(w) == "" && !otherStream().MatchString(w) {
 		return w
@@ -92,6 +93,7 @@ func singleQuoted(w string) string {
 // with the unquoted value of raw.
 func Complete(raw, word string) (text, quote string, ok bool) { return posix.complete(raw, word) }
 
+// complete implements [Complete] with the quoting rules of dialect r.
 func (r dialect) complete(raw, word string) (text, quote string, ok bool) {
 	w := wordReader{lexer: &lexer{line: raw, dialect: r}, misplaced: -1}
 	w.read()

@@ -42,7 +42,7 @@ type writer struct {
 
 	inLine    bool // go-prompt is writing the prompt or the line
 	end       int  // the cell after the prompt and line text written so far
-	gaps      bool // see fillGaps
+	gaps      bool // wrapped double-width characters left gaps in the line; see fillGaps
 	placed    bool // placeCursor moved the cursor to placedRow, unknown to go-prompt
 	placedRow int
 	terminal  prompt.ConsoleWriter // the real writer, while go-prompt's cursor moves are discarded
@@ -172,13 +172,14 @@ func (w *writer) Flush() error {
 func (w *writer) eraseLine(row int) {
 	w.placed = false
 	w.CursorUp(row)
-	w.WriteRawStr("\r ") // tmux would save an erase from the top left corner in its scrollback
+	w.WriteRawStr("\r ") // move one column right first: tmux copies the screen to its scrollback on an erase from the top left corner
 	w.ConsoleWriter.EraseDown()
 	w.WriteRawStr("\r")
 	_ = w.ConsoleWriter.Flush() // the next read detects a closed terminal
 	w.ConsoleWriter = &discard{}
 }
 
+// resume re-enables output after eraseLine.
 func (w *writer) resume() { w.ConsoleWriter = prompt.NewStdoutWriter() }
 
 // discard is a writer that shows nothing.

@@ -12,21 +12,23 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// remove deletes the selected subtree. Normally rm asks for confirmation, since it knows the znode count.
-// With --yes it does not, so remove asks if the key may have been accidental.
+// deleteSelected deletes the selected subtree by running "rm -r". Normally rm asks for confirmation itself,
+// since it knows the znode count. With --yes it does not, so deleteSelected asks if the key press may have
+// been accidental.
 func (p *page) remove() {
 	path := p.selected
 	p.confirmIf(p.inWord && p.app.Yes, "Delete "+path+" and all below it?", func() { p.run("rm", "-r", path) })
 }
 
-// mayBeAccidental reports whether a command key and the lines entered at its prompts may have been stray
-// typing. See words.go.
+// mayBeAccidental reports whether a command key and the lines entered at its prompts may be ordinary text
+// that was typed into the browser by mistake. See stray_typing.go.
 func (p *page) mayBeAccidental(lines ...string) bool {
 	isMeant := func(line string) bool { return !mayBeWords(line) }
 	return p.inWord || (!p.app.Yes && !slices.ContainsFunc(lines, isMeant))
 }
 
-// copy asks for the destination, in any form that cp accepts. A relative name is a sibling.
+// promptCopy asks for a destination, in any form that cp accepts, and copies the selected subtree there. A
+// relative destination starts at the selected znode's parent.
 func (p *page) copy() {
 	from := p.selected
 	p.prompt = &prompt{question: "Copy " + from + " to: ", typed: from, done: func(to string) {
@@ -37,7 +39,7 @@ func (p *page) copy() {
 	}}
 }
 
-// add asks for the name and the value of a new znode.
+// promptCreate asks for a name and a value, and creates a child of the selected znode.
 func (p *page) add() {
 	parent := p.selected
 	p.prompt = &prompt{question: "Name of the new znode below " + parent + ": ", done: func(name string) {
@@ -54,7 +56,7 @@ func (p *page) add() {
 	}}
 }
 
-// create makes a znode, and opens its parent so that it comes into view.
+// create creates a znode and expands its parent, so that the new znode is visible.
 func (p *page) create(parent, name, value string) {
 	p.runIn(parent, "create", "-p", "--", name, value)
 	p.added = argument.Absolute(parent, name)
@@ -76,8 +78,8 @@ func (p *page) undo() {
 	p.confirm(fmt.Sprintf("Take back '%s'?", last.Command), p.inWord, func() { p.run("undo", strconv.Itoa(last.ID)) })
 }
 
-// edit opens the selected value in an editor, unless the context is read-only. If the key was part of a stray
-// word, edit asks first, because the rest of the word would otherwise be typed into the editor.
+// edit opens the selected value in an editor, unless the context is read-only. If the key was part of a word
+// typed by mistake, edit asks first, because the rest of the word would otherwise be typed into the editor.
 func (p *page) edit() {
 	path := p.selected
 	if p.state.ReadOnly || p.running != "" {

@@ -53,7 +53,7 @@ the commands. If a stray word may have asked for a change, only Tab followed by 
 			}
 			at := a.Paths(args)[0]
 			var stat ops.Stat
-			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) { // fail before the screen is switched
+			err := a.Do(cmd, func(ctx context.Context, conn *ops.Conn) (err error) { // report connection errors and missing znodes before entering full-screen mode
 				stat, err = conn.Stat(ctx, at)
 				return err
 			})

@@ -8,10 +8,11 @@ import (
 	"github.com/zooctl/zooctl/cmd/cli"
 )
 
-// run runs a zooctl command on this ensemble. Its messages and questions appear at the bottom of the window.
+// run runs a zooctl command in the background, against the ensemble being browsed. The command's messages and
+// confirmation prompts appear at the bottom of the window.
 func (p *page) run(words ...string) { p.runIn("/", words...) }
 
-// runIn is run with relative paths that start at dir.
+// runIn is like run, but resolves relative paths against dir.
 func (p *page) runIn(dir string, words ...string) {
 	if p.running != "" {
 		p.addMessage("one command at a time")
@@ -44,10 +45,11 @@ type commandIO struct {
 	asked   *question // the command's most recent question
 
 	keyCount int  // page.keyCount when the command started or was last answered
-	inWord   bool // the command was triggered by a letter within a word
+	inWord   bool // the key that started the command was part of a word, so it may be accidental
 }
 
-// Write shows text. Text without a final newline is a question.
+// Write displays the command's output as a message. Output without a final newline is displayed as a
+// confirmation prompt.
 func (t *commandIO) Write(b []byte) (int, error) {
 	text := string(b)
 	show := func() {
@@ -55,7 +57,7 @@ func (t *commandIO) Write(b []byte) (int, error) {
 			t.page.addMessage(text)
 			return
 		}
-		strict := t.inWord || t.page.keyCount != t.keyCount // keys typed since the command started suggest a stray word, such as "deploy"
+		strict := t.inWord || t.page.keyCount != t.keyCount // more keys followed the command key, so it may have been the start of a word such as "deploy"
 		t.asked = &question{text: strings.TrimSuffix(text, " [y/N] "), strict: strict, done: func(yes bool) {
 			t.keyCount = t.page.keyCount
 			answer := "n\n"
@@ -72,7 +74,7 @@ func (t *commandIO) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Read returns the answer to the question.
+// Read blocks until the user answers the confirmation prompt, and then supplies "y\n" or "n\n".
 func (t *commandIO) Read(b []byte) (int, error) {
 	if t.unread == "" {
 		select {
@@ -86,7 +88,7 @@ func (t *commandIO) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// addMessage adds a message. Messages stay until the next key.
+// addMessage shows a message at the bottom of the window until the next key press.
 func (p *page) addMessage(message string) {
 	for line := range strings.Lines(message) {
 		if line = strings.TrimSpace(line); line != "" {

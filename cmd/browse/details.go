@@ -23,7 +23,7 @@ func (p *page) details(width int) document {
 	return d
 }
 
-// paneRows returns the details for the pane beside the tree, with the beginning of a long value.
+// detailsPaneRows returns the rows of the details pane beside the tree. A long value is truncated.
 func (p *page) paneRows(width int) []screen.Row {
 	d := p.details(width)
 	d.text.highlight("")

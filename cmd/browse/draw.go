@@ -18,11 +18,11 @@ import (
 const (
 	// minTwoPaneWidth is the minimum width for showing the selected znode beside the tree.
 	minTwoPaneWidth = 70
-	// minHeadingHeight is the minimum height for showing more than the tree.
+	// minHeadingHeight is the minimum window height for showing the heading and the key help.
 	minHeadingHeight = 4
 	// minNameWidth is the narrowest width to which a name is shortened.
 	minNameWidth = 8
-	// slowReplyDelay is the delay after which the page shows that it waits for a server.
+	// slowReplyDelay is how long a read may be pending before the heading reports that there is no answer.
 	slowReplyDelay = 2 * time.Second
 )
 
@@ -53,7 +53,8 @@ func (p *page) Rows(width, height int) []screen.Row {
 	return append(rows, foot...)
 }
 
-// heading names the ensemble, and shows whether it is read-only or protected.
+// heading returns the top row, which shows the ensemble's name, safeguards and connection state, and the
+// scroll position.
 func (p *page) heading(width int, position string) screen.Row {
 	style := palette.Title
 	left := " " + p.state.Name

@@ -10,16 +10,16 @@ import (
 // binding maps keys to an action.
 type binding struct {
 	keys  []string
-	shown string // the keys in the bottom line and on the help page
-	short string // the action in the bottom line; empty hides the binding there
+	shown string // how the keys are written in the footer and on the help page
+	short string // the description in the footer; if empty, the footer omits the binding
 	long  string // the description on the help page
 	do    func(*page)
 }
 
-// treeBindings returns the tree view's key bindings, most important first: a narrow window omits the last
-// ones.
+// treeBindings returns the tree view's key bindings, most important first, because the footer of a narrow
+// window omits the last ones.
 //
-// Not advice: the help page.
+// Not advice: the commands quoted here only explain the keys on the help page.
 func treeBindings() []binding {
 	return []binding{
 		{[]string{"q", "ctrl+c"}, "q", "quit", "leave", (*page).quit},

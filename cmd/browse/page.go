@@ -17,11 +17,11 @@ type page struct {
 	state    cli.PromptState
 
 	root     *branch
-	selected string // path
+	selected string // the path of the selected znode
 	added    string // a new znode to select when it appears; cleared by the next key press
 	row      int    // the last known row of the selected znode
 	top      int    // the first row in view
-	height   int    // rows of the tree or the pager in view
+	height   int    // the number of rows available to the tree or the pager
 	width    int
 
 	reader           reader
@@ -29,16 +29,16 @@ type page struct {
 	search           *search
 	pager            *pager // nil while the tree is shown
 	prompt           *prompt
-	question         *question     // receives keys in preference to prompt
+	question         *question     // the open confirmation; it takes keys before prompt does
 	messages         []string      // shown until the next key press
 	failed           bool          // the messages come from a failed command
-	running          string        // the command in the background
+	running          string        // the command line running in the background, or ""
 	warned           bool          // the user was warned that quitting cancels the command
 	outputAfterClose *bytes.Buffer // the command's messages after the window closed
 
 	keyCount int    // number of key presses so far
 	word     string // the current run of printable characters typed in the tree view
-	inWord   bool   // the last key in the tree view continued a word; see words.go
+	inWord   bool   // the last key in the tree view continued a word; see stray_typing.go
 }
 
 func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *page {
@@ -50,13 +50,13 @@ func newPage(a *cli.App, w *screen.Window, at string, heldBack *bytes.Buffer) *p
 	return p
 }
 
-// move selects the row that is n rows further down.
+// moveSelection moves the selection down by n rows, or up if n is negative.
 func (p *page) move(n int) {
 	rows := 1 + p.root.rowsBelow()
 	p.selectRow(min(max(p.selectedRow()+n, 0), rows-1))
 }
 
-// selectRow selects a row.
+// selectRow selects the znode in the given row. The root is row 0.
 func (p *page) selectRow(row int) {
 	for l := range p.rows(row) {
 		p.row, p.selected = row, l.path
@@ -90,7 +90,7 @@ func (p *page) selectedRow() int {
 // isLoading reports whether the children of d are not known yet.
 func (d *branch) isLoading() bool { return d != nil && !d.loaded && d.err == nil }
 
-// rows yields the rows of the tree, starting at an index.
+// rows yields the rows of the tree, starting at row index from.
 func (p *page) rows(from int) func(yield func(treeRow) bool) {
 	return func(yield func(treeRow) bool) {
 		if from == 0 && !yield(treeRow{"/", 0, p.root}) {
@@ -104,7 +104,7 @@ func (p *page) rows(from int) func(yield func(treeRow) bool) {
 	}
 }
 
-// view returns the rows in view, with the selected one among them.
+// visibleRows scrolls the selected row into view and returns the rows that fit in the window.
 func (p *page) view() []treeRow {
 	row := p.selectedRow()
 	if p.height == 0 {
@@ -122,7 +122,7 @@ func (p *page) view() []treeRow {
 	return all
 }
 
-// expand shows the children of the selected znode, and moves to the first if they are shown.
+// expand expands the selected znode. If it is already expanded, expand moves the selection down one row.
 func (p *page) expand() {
 	found, known := p.reader.stats[p.selected]
 	switch {
@@ -135,7 +135,7 @@ func (p *page) expand() {
 	}
 }
 
-// collapse hides the children of the selected znode, or else moves to its parent.
+// collapse collapses the selected znode. If it is not expanded, collapse selects its parent.
 func (p *page) collapse() {
 	parent := p.root.find(ops.Parent(p.selected))
 	if d := p.root.find(p.selected); d != nil && d != p.root {

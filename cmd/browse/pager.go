@@ -16,13 +16,14 @@ type document struct {
 	tail []screen.Row
 }
 
-// count returns the number of rows, up to a limit.
+// countRows returns the number of rows, but at most limit, so that a long text need not be wrapped
+// completely.
 func (d document) count(limit int) int {
 	return min(limit, len(d.head)+d.text.count(limit)+len(d.tail))
 }
 
-// row returns row n, which an earlier call to count must have covered. match is the index of the current
-// match.
+// row renders row n. An earlier call to countRows must have wrapped the text that far. match is the index of
+// the selected search match.
 func (d document) row(n, match int) screen.Row {
 	if n < len(d.head) {
 		return d.head[n]
@@ -34,7 +35,7 @@ func (d document) row(n, match int) screen.Row {
 	return d.text.draw(n, match)
 }
 
-// pager is the state of a document that fills the window: the selected znode, or the help.
+// pager is the state of the full-window viewer, which shows either the selected znode or the help page.
 type pager struct {
 	help     bool
 	top      int    // the first row in view
@@ -75,7 +76,7 @@ func pagerBindings() []binding {
 	}
 }
 
-// document returns what the pager shows, with the matches of its search.
+// document returns the pager's content, with search matches highlighted.
 func (p *page) document() document {
 	d := p.details(p.width)
 	if p.pager.help {
@@ -86,7 +87,7 @@ func (p *page) document() document {
 	return d
 }
 
-// pagerRows returns the rows in view, and their position for the heading.
+// pagerRows returns the visible rows and a description of the scroll position for the heading.
 func (p *page) pagerRows() (rows []screen.Row, position string) {
 	d := p.document()
 	end := d.count(p.pager.top + p.height)
@@ -149,7 +150,7 @@ func (p *page) pagerSearchState() string {
 	return describeMatch(p.pager.match, n, p.pager.query)
 }
 
-// helpText explains each key.
+// helpText returns the help page, which lists the key bindings.
 func helpText() *text {
 	var parts []palette.Text
 	section := func(title string, all []binding) {

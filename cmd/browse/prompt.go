@@ -11,8 +11,8 @@ import (
 type prompt struct {
 	question, typed string
 	done            func(typed string)
-	changed         func(typed string) // may be nil
-	cancelled       func()             // may be nil
+	changed         func(typed string) // called after each edit; may be nil
+	cancelled       func()             // called on Esc or Ctrl-C; may be nil
 }
 
 func (p *page) typeInto(key string) {
@@ -44,7 +44,7 @@ func (p *page) typeInto(key string) {
 // Paste appends pasted text to the active prompt, if any.
 func (p *page) Paste(text string) {
 	if p.prompt != nil && p.question == nil {
-		p.prompt.set(p.prompt.typed + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals send a line break as Enter
+		p.prompt.set(p.prompt.typed + strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)) // terminals paste line breaks as carriage returns
 		p.refresh()
 	}
 }

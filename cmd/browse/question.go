@@ -7,9 +7,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// question is a confirmation prompt for a write. Normally "y" followed by Enter confirms. A strict question
-// accepts only Tab followed by "y", a sequence that no stray word contains. That sequence confirms any
-// question.
+// question is a confirmation prompt for a write. Normally "y" followed by Enter confirms. If the write may
+// have been triggered by text typed by mistake, the question is strict: it accepts only Tab followed by "y",
+// a sequence that no word contains. That sequence also confirms a normal question.
 type question struct {
 	text   string
 	strict bool // stray typing may have triggered the question
@@ -18,7 +18,7 @@ type question struct {
 	done   func(yes bool)
 }
 
-// confirm runs write if the user agrees to what text describes.
+// confirm shows text as a yes/no question and calls write if the user confirms.
 func (p *page) confirm(text string, strict bool, write func()) {
 	p.question = &question{text: text, strict: strict, done: func(yes bool) {
 		if yes {
@@ -38,15 +38,15 @@ func (p *page) confirmIf(accidental bool, text string, write func()) {
 	}
 }
 
-// answer handles a key while a question is open. Ordinary characters leave the question open, so that it
-// absorbs the rest of a stray word.
+// handleQuestionKey handles a key while a question is open. Ordinary characters leave the question open, so
+// that it absorbs the rest of a word typed by mistake.
 func (p *page) answer(key string) {
 	q := p.question
 	yes := q.armed && strings.EqualFold(key, "y")
 	q.armed = key == "tab"
 	switch {
 	case key == "enter":
-		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // "yes" is not accepted, or typing "dyes" would delete
+		yes = !q.strict && strings.EqualFold(strings.Join(q.typed, ""), "y") // "yes" is rejected, or the word "dyes" would delete a znode (d) and confirm
 		fallthrough
 	case yes, key == "esc", key == "ctrl+c":
 		p.question = nil

@@ -15,23 +15,23 @@ import (
 const (
 	// refreshInterval is the interval at which visible znodes are read again.
 	refreshInterval = time.Second
-	// listPause is the shortest pause between two reads of the same list of children.
+	// minListInterval is the minimum time between two reads of a znode's child list.
 	listPause = 100 * time.Millisecond
-	// clientsPause is how long a list of clients is used before an unknown owner is looked up again.
+	// minClientLookupInterval is the minimum time between two requests for the servers' client lists.
 	clientsPause = 10 * time.Second
 )
 
-// reader caches the results of reads.
+// readCache holds the latest results read from the servers, and the state of the read in flight.
 type reader struct {
 	stats   map[string]ops.Found // results for the visible rows, by path
-	wanted  []string             // the rows in view when the last read began
+	wanted  []string             // the paths that were visible when the last read began
 	since   time.Time            // start of the read in flight; zero if there is none
 	err     error                // the last read's error
-	clients map[int64]string     // addresses by session
+	clients map[int64]string     // client addresses by session ID
 	asked   time.Time            // when the servers were last asked for clients
 }
 
-// value is the data of a znode.
+// znodeValue holds a znode's data and ACL, with the versions needed to detect changes to them.
 type value struct {
 	path     string
 	mzxid    int64
@@ -46,7 +46,7 @@ type value struct {
 func (p *page) tick() {
 	p.window.Do(func(ctx context.Context) func() {
 		await.Pause(ctx, refreshInterval)
-		state := p.app.Nested(p.app.Streams()).PromptState() // it may read a file
+		state := p.app.Nested(p.app.Streams()).PromptState() // may read the context file, so keep it off the UI goroutine
 		return func() {
 			p.state = state
 			p.read()
@@ -73,8 +73,8 @@ func (p *page) inView() []string {
 	return paths
 }
 
-// read reads the Stat of the rows in view and, if it has changed, the selected value. One read is
-// under way at a time.
+// startRead fetches, in the background, the Stat of the visible znodes and the selected value if that has
+// changed. It does nothing if a read is already in flight.
 func (p *page) read() {
 	if !p.reader.since.IsZero() {
 		return
@@ -115,7 +115,7 @@ func (p *page) readAll(ctx context.Context, paths []string, selected string, old
 	if f.Err == nil && old.path == selected && old.mzxid == f.Stat.Mzxid && old.aversion == f.Stat.Aversion && old.err == nil {
 		return found, old, nil
 	}
-	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true}) // Get would fill the server's cache
+	values, err := conn.ReadAll(ctx, []string{selected}, ops.Want{Data: true}) // Get would add the value to the server's response cache
 	if err != nil {
 		return nil, old, err
 	}
@@ -216,7 +216,7 @@ func (p *page) lookUpOwner() {
 		}
 		clients, err := conn.Clients(ctx, 0)
 		if err != nil {
-			return nil // only the session id is shown then
+			return nil // the details pane then shows only the session ID
 		}
 		return func() { p.reader.clients = clients }
 	})

@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// maxFound bounds the matches that are kept.
+	// maxSearchMatches is the number of matches after which a search stops.
 	maxFound = 10_000
 	// searchReportInterval is the interval between progress reports of a search.
 	searchReportInterval = 200 * time.Millisecond
 )
 
-// search looks for znodes by name, in the order of the tree.
+// search is the state of a search for znodes by name. Its matches are kept in display order.
 type search struct {
 	text     string
 	found    []string
-	at       int // the match that is selected
+	at       int // the index of the selected match
 	visited  int
 	finished bool
 	err      error
@@ -96,7 +96,7 @@ func matches(path, text string) bool {
 	return strings.Contains(strings.ToLower(path), strings.ToLower(text))
 }
 
-// matchesDecoded is like matches for the decoded name that the tree displays.
+// matchesDecoded is like nameMatches, but tests the decoded name that the tree displays.
 func matchesDecoded(path, text string) bool {
 	name := ops.Base(path)
 	shown := render.ReadableName(name)

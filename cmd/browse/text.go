@@ -14,7 +14,7 @@ import (
 // hangingIndent is the extra indentation for the continuation rows of an indented line.
 const hangingIndent = 2
 
-// text is a long text that is wrapped on demand.
+// wrappedText is styled text that is wrapped into rows lazily, only as far as it is displayed.
 type text struct {
 	palette.Text
 	lines int // line count before wrapping
@@ -26,10 +26,10 @@ type text struct {
 	matches []palette.Span // occurrences of query
 }
 
-// textRow is a line of a text, or a part of one.
+// textRow is one screen row of a wrappedText: a whole line or part of a long line.
 type textRow struct {
 	from, to int // offsets in the text; to is where the next row begins
-	line     int // counted from 1
+	line     int // the line number, starting at 1
 	indent   int // blanks before the row, if it continues a line
 }
 
@@ -49,21 +49,21 @@ func (t *text) wrap(width int) {
 	}
 }
 
-// count returns the number of rows, up to a limit.
+// countRows wraps the text until it has limit rows or ends, and returns the number of rows, at most limit.
 func (t *text) count(limit int) int {
 	for len(t.rows) < limit && t.addRow() {
 	}
 	return min(len(t.rows), limit)
 }
 
-// rowAt returns the index of the row that holds an offset.
+// rowAt returns the index of the row that contains the given byte offset.
 func (t *text) rowAt(offset int) int {
 	for (len(t.rows) == 0 || t.rows[len(t.rows)-1].to <= offset) && t.addRow() {
 	}
 	return sort.Search(len(t.rows), func(i int) bool { return t.rows[i].to > offset })
 }
 
-// addRow finds the next row, and returns false at the end of the text.
+// addRow wraps one more row. It returns false at the end of the text.
 func (t *text) addRow() bool {
 	next := textRow{line: 1}
 	if n := len(t.rows); n > 0 {
@@ -92,8 +92,8 @@ func (t *text) continuationIndent(first string) int {
 	return min(indent+hangingIndent, t.width/2)
 }
 
-// rowLength returns the length of the first row of s, with the blanks and the newline after it. It ends between
-// words, unless the next word is too long for any row.
+// rowLength returns the length in bytes of the first row of s, including trailing spaces and the newline. It
+// breaks between words, unless the next word is too long for any row.
 func rowLength(s string, width int) int {
 	end := fitting(s, width)
 	if end < len(s) && s[end] != ' ' && s[end] != '\n' {
@@ -109,7 +109,8 @@ func rowLength(s string, width int) int {
 	return len(s) - len(strings.TrimPrefix(strings.TrimLeft(s[end:], " "), "\n"))
 }
 
-// fitting returns how many bytes of the first line of s fit a width. The first character always does.
+// bytesThatFit returns how many bytes of the first line of s fit in width columns. It always includes the
+// first character, so that wrapping makes progress.
 func fitting(s string, width int) int {
 	columns := 0
 	for i := 0; i < len(s); {
@@ -126,8 +127,8 @@ func fitting(s string, width int) int {
 	return len(s)
 }
 
-// draw renders row n, which an earlier call to count must have covered. current is the index of the selected
-// match.
+// draw renders row n. An earlier call to countRows must have wrapped the text that far. current is the index
+// of the selected search match.
 func (t *text) draw(n, current int) screen.Row {
 	r := t.rows[n]
 	row := screen.Text(strings.Repeat(" ", r.indent))
@@ -142,7 +143,7 @@ func (t *text) draw(n, current int) screen.Row {
 			row = append(row, span(t.Plain[part.From:part.To], part.Style))
 		}
 	}
-	return append(row, screen.Span{}) // padding inherits the style of the last span
+	return append(row, screen.Span{}) // end with an unstyled span, because padding inherits the style of the last span
 }
 
 // highlight marks all occurrences of query. An empty query clears the marks.
@@ -169,7 +170,8 @@ func matchesIn(s, query string) []palette.Span {
 	}
 }
 
-// foldCase is [strings.ToLower], except that every character of valid UTF-8 keeps its offset.
+// foldCase is like [strings.ToLower], but skips characters whose lower-case form has a different length. For
+// valid UTF-8, byte offsets in the result therefore match those in s.
 func foldCase(s string) string {
 	return strings.Map(func(r rune) rune {
 		if lower := unicode.ToLower(r); utf8.RuneLen(lower) == utf8.RuneLen(r) {

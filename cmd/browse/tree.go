@@ -37,7 +37,7 @@ func (d *branch) index(name string) (int, bool) {
 	return slices.BinarySearchFunc(d.names, name, children.Compare)
 }
 
-// rowsBelow is the number of rows below d.
+// rowsBelow returns the number of rows that the displayed descendants of d occupy.
 func (d *branch) rowsBelow() int {
 	n := len(d.names)
 	for _, sub := range d.open {
@@ -46,11 +46,14 @@ func (d *branch) rowsBelow() int {
 	return n
 }
 
-// lines yields the rows below d, after skipping a number of them.
+// descendantRows yields the rows of d's displayed descendants, omitting the first skip rows. depth is the
+// indentation level of d's children.
 func (d *branch) lines(skip, depth int) iter.Seq[treeRow] {
 	return func(yield func(treeRow) bool) { d.yield(&skip, depth, yield) }
 }
 
+// yieldRows implements descendantRows. It decrements *skip for each row that it omits, and returns false if
+// the consumer stopped the iteration.
 func (d *branch) yield(skip *int, depth int, yield func(treeRow) bool) bool {
 	next := 0
 	for _, sub := range d.open {
@@ -85,7 +88,8 @@ func (d *branch) yieldCollapsed(from, to int, skip *int, depth int, yield func(t
 	return true
 }
 
-// row returns how many rows below d come before path, and whether path is a row.
+// rowIndex returns the index of path among the rows of d's descendants, and whether path has a row. If it has
+// none, the index is that of a nearby row.
 func (d *branch) row(path string) (int, bool) {
 	name, rest, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, d.path), "/"), "/")
 	i, found := d.index(name)

@@ -14,7 +14,7 @@ import (
 // deliberate command.
 const harmlessKeys = "hjklgGnNyY"
 
-// character returns what a key types, or "" for a key such as Enter or an arrow.
+// typedCharacter returns the character that key produces, or "" for a key such as Enter or an arrow.
 func character(key string) string {
 	switch {
 	case key == "space":
@@ -25,14 +25,15 @@ func character(key string) string {
 	return ""
 }
 
-// continuesWord reports whether a key in the tree is a part of a word, given the characters just before it.
+// continuesWord reports whether key looks like part of a word rather than a command, given the characters
+// typed just before it.
 func continuesWord(before, key string) bool {
-	isGuy := strings.EqualFold(before+key, "gu") // "guy" is the only word that spells a move, a command (undo) and its confirmation
+	isGuy := strings.EqualFold(before+key, "gu") // g is harmless, but the word "guy" would go to the top (g), undo (u) and confirm (y)
 	return strings.Trim(before, harmlessKeys) != "" || isGuy
 }
 
-// mayBeWords reports whether input at a prompt may be the rest of a stray word, such as "ache" after the c
-// key, or a less, vim or k9s command typed out of habit.
+// mayBeStrayTyping reports whether input at a prompt may be unintended. For example, typing "cache" opens the
+// copy prompt (c) and enters "ache". The input may also be a less, vim or k9s command typed out of habit.
 func mayBeWords(line string) bool {
 	first, _ := utf8.DecodeRuneInString(line)
 	return line == "" || (!strings.ContainsFunc(line, unicode.IsDigit) && (unicode.IsLetter(first) || strings.ContainsRune(" ':/?&", first)))

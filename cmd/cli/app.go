@@ -58,10 +58,10 @@ type settings struct {
 	fenced         bool
 	Quiet          bool                // print errors, but no notices
 	outerFlags     []target.BoundFlags // flags of the enclosing invocations, outermost first
-	IsSet          map[string]bool     // the settings that a flag or the environment has set
+	IsSet          map[string]bool     // names of the global flags that were set on the command line or in the environment
 }
 
-// line is the state of the current invocation.
+// invocation is the state of the command line being run.
 type line struct {
 	began    time.Time
 	Words    []string
@@ -75,7 +75,7 @@ type line struct {
 
 	result           resultState
 	printedYAML      bool   // a YAML document was printed
-	missing, nearest string // a path that does not exist, and a similar one that does
+	missing, nearest string // a path that does not exist, and a similar existing path to suggest
 
 	confirmed bool            // the user has confirmed the command's writes
 	unsaved   *mutation.Mark  // journal mark for a command whose writes are not saved for undo, or nil
@@ -85,7 +85,7 @@ type line struct {
 
 	departure        *subprocess.OfflineExit
 	lastSession      *ops.Conn // the previous session, for the dialer in deprecated.go
-	service          bool      // waits for servers indefinitely
+	service          bool      // the command is a long-running service, so it waits for servers indefinitely
 	usesSavedContext bool      // the ensemble comes from 'context use', not from a flag or environment variable
 	Running          runFlags  // flags for running a child command under a lock
 }
@@ -108,7 +108,7 @@ func (a App) Run(ctx context.Context, words []string) (status int) {
 	words = a.withoutProgramName(words)
 	a.outerFlags = append(slices.Clip(a.outerFlags), a.Line.boundFlags())
 	a.Line = line{began: time.Now(), departure: subprocess.NewOfflineExit(), Words: slices.Clone(words)}
-	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike a clone, it is never nil
+	a.IsSet = maps.Collect(maps.All(a.IsSet)) // unlike maps.Clone, this never returns nil
 	a.auth = slices.Clone(a.auth)
 	defer a.Shell.trace.save()()
 	defer func() {
@@ -169,7 +169,7 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	if err := a.checkUnknownEnsembles(cmd); err != nil {
 		return err
 	}
-	if cmd.Flags().Changed("timeout") && a.timeout > 0 && !a.Shell.Background { // a holder's parent has warned
+	if cmd.Flags().Changed("timeout") && a.timeout > 0 && !a.Shell.Background { // in a background holder process, the parent has already warned about --timeout
 		a.Line.timeoutUse = &timeoutUse{inShell: a.Shell.InShell}
 	}
 	dryRun, _ := cmd.Flags().GetBool("dry-run") // false also if the command lacks the flag
@@ -182,11 +182,11 @@ func (a *App) Begin(cmd *cobra.Command) error {
 	return a.CheckWritable(cmd)
 }
 
-// Path returns the znode that arg names. A relative path starts at the shell's working directory, or at "/"
-// outside a shell. The operation validates the result.
+// Path converts arg to an absolute znode path. A relative path starts at the shell's working directory, or at
+// "/" outside a shell. The result is not validated until an operation uses it.
 func (a *App) Path(arg string) string { return argument.Absolute(a.Shell.Dir, arg) }
 
-// Paths is Path for each of args, and the working directory if there is none.
+// Paths applies [App.Path] to each argument. If args is empty, it returns the working directory.
 func (a *App) Paths(args []string) []string {
 	if len(args) == 0 {
 		return []string{a.Shell.Dir}

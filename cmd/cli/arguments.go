@@ -29,7 +29,7 @@ func (a *App) resolveArguments(cmd *cobra.Command) (err error) {
 		Getenv: a.Shell.Getenv, Dir: a.Shell.Dir, AfterCd: a.Shell.Dir != "/" || a.Shell.PreviousDir != "",
 		AtPrompt: a.atPrompt(), OnlyReads: spec.OnlyReads(cmd), KeepSlash: cmd.Flags().Changed("sequential"),
 	}}
-	args := ownArguments(cmd) // cobra passes this slice to the command
+	args := ownArguments(cmd) // modified in place: cobra later passes this same slice to the command
 	declared := spec.Of(cmd)
 	if err := rejectDash(cmd, declared, args); err != nil {
 		return err
@@ -73,7 +73,7 @@ func rejectDash(cmd *cobra.Command, declared spec.Command, args []string) (err e
 	return err
 }
 
-// ownArguments returns the arguments of cmd without the program after "--".
+// ownArguments returns the positional arguments of cmd, excluding a child command after "--".
 func ownArguments(cmd *cobra.Command) []string {
 	args := cmd.Flags().Args()
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 && spec.Has(cmd, spec.Program) {

@@ -21,12 +21,14 @@ import (
 // WaitFlag is the value of the -w/--wait flag.
 type WaitFlag struct{ Time Duration }
 
+// Flag registers -w/--wait on cmd.
 func (w *WaitFlag) Flag(cmd *cobra.Command) {
 	spec.WaitVar(cmd, (*time.Duration)(&w.Time))
 }
 
-// withExitCleanup returns cmd's context, in which recipes spend little time on deleting their ephemeral
-// znodes once -w has run out or a signal has arrived. A shell keeps running, so its lines take the full time.
+// withExitCleanup returns cmd's context, configured to limit the time that recipes spend deleting their
+// ephemeral znodes after the -w limit expires or a signal arrives. The limit lets the process exit promptly.
+// It does not apply in a shell, where the process keeps running.
 func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
 	ctx := cmd.Context()
 	if !session.IsOneShot(Disposable(ctx, a)) { // the process outlives the command
@@ -41,7 +43,8 @@ func (a *App) withExitCleanup(cmd *cobra.Command) context.Context {
 	return cleanup.WithExit(ctx, exit)
 }
 
-// minWait is the least time left for waiting after a slow connection, unless the user asked for less.
+// minWait is the minimum time that [App.WaitLeft] leaves after a slow connection, unless the user asked for
+// less.
 const minWait = time.Second
 
 // WaitLeft returns wait minus the time since the command started, but leaves enough for one attempt after a

@@ -30,14 +30,13 @@ import (
 // ManyPaths makes [App.CompletePaths] complete any number of arguments.
 const ManyPaths = 1 << 20
 
-// completionTimeout is the longest time that a Tab waits for an ensemble.
+// completionTimeout limits how long Tab completion waits for the servers.
 const completionTimeout = 2 * time.Second
 
 // completionLimit is the maximum number of znodes suggested at once.
 const completionLimit = 500
 
-// CompletePaths offers the children of the znode typed so far, for the first n
-// arguments.
+// CompletePaths returns a completion function that completes the first n arguments as znode paths.
 func (a *App) CompletePaths(n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch {
@@ -89,7 +88,7 @@ func (a *App) completePath(cmd *cobra.Command, word string) ([]string, cobra.She
 	}
 	for _, name := range a.withSlashes(ctx, cmd, conn, dir, stem, names) {
 		if strings.ContainsFunc(name, unicode.IsControl) {
-			continue // it cannot be typed
+			continue // control characters cannot be typed
 		}
 		path := typed + name
 		if word == "" {
@@ -139,8 +138,8 @@ func WithPrefix(sorted []string, text string) []string {
 	return rest[:sort.Search(len(rest), func(i int) bool { return !strings.HasPrefix(rest[i], text) })]
 }
 
-// CommonPrefix returns the longest common prefix of all texts, in whole characters. Only the first and
-// the last of a sorted list need to be compared.
+// CommonPrefix returns the longest common prefix of texts that does not split a UTF-8 character. For a sorted
+// list, it is enough to pass the first and last elements.
 func CommonPrefix(texts ...string) string {
 	if len(texts) == 0 {
 		return ""
@@ -155,7 +154,7 @@ func CommonPrefix(texts ...string) string {
 	return common
 }
 
-// CompleteClusters offers the clusters of this machine, for the first argument.
+// CompleteClusters completes the first argument as the name of a local cluster.
 func (a *App) CompleteClusters(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -236,7 +235,7 @@ func sortFlags(cmd *cobra.Command, list []shell.Suggestion) {
 }
 
 // parsePartial returns the command of a partially typed line, and an error if the command rejects one of its
-// flags. If the last word has the form --NAME=VALUE, valueOf is "--NAME=".
+// flags. If the last word has the form --NAME=VALUE, flagPrefix is "--NAME=".
 func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, valueOf string, err error) {
 	if !strings.HasPrefix(partial, "-") && !slices.ContainsFunc(done, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		return new(cobra.Command), "", nil // no flags to check, so avoid building another command tree
@@ -244,7 +243,7 @@ func (a App) parsePartial(done []string, partial string) (cmd *cobra.Command, va
 	a.Line.Words = done
 	root := a.Shell.newRoot(&a)
 	read := a.parseLine(root, done)
-	cmd, rest, _ := root.Find(read.ForCompletion()) // the root takes any arguments
+	cmd, rest, _ := root.Find(read.ForCompletion()) // cannot fail, because the root command accepts any arguments
 	if flag, _, ok := strings.Cut(partial, "="); ok {
 		rest = append(rest, flag) // omit the incomplete value
 	}

@@ -47,7 +47,8 @@ func (a *App) completeByKind(cmd *cobra.Command) {
 	}
 }
 
-// wordsToComplete prepares the tree for a completion, and returns the words that cobra completes.
+// wordsToComplete installs completion functions in the command tree and returns the arguments for cobra's
+// completion command. partial is the word being completed.
 func (a *App) wordsToComplete(root *cobra.Command, partial string) []string {
 	a.completeByKind(root)
 	read := a.Line.parsed
@@ -107,7 +108,8 @@ func (a *App) valueCompletion(cmd *cobra.Command, flag *pflag.Flag) cobra.Comple
 	}
 }
 
-// completeSource offers data directories after "disk:", znodes after "CONTEXT:/", and else local files.
+// completeSource completes data directories after "disk:", znodes after "CONTEXT:/", and local files
+// otherwise.
 func (a *App) completeSource(cmd *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
 	if _, _, onDisk := a.DiskSide(word); onDisk {
 		return argument.Reader{Getenv: a.Shell.Getenv}.CompleteDisk(word), cobra.ShellCompDirectiveNoSpace | cobra.ShellCompDirectiveNoFileComp

@@ -37,7 +37,7 @@ func (a *App) Conn(ctx context.Context) (*ops.Conn, error) {
 			return conn, nil
 		}
 		a.Shell.storeConn(key, nil)
-		_ = conn.Close() // the session has ended
+		_ = conn.Close() // the session is already lost, so an error does not matter
 		if a.Shell.Opened == nil {
 			a.Notice("the session was lost, and its ephemeral znodes with it; this line starts a new one")
 		}
@@ -96,8 +96,8 @@ func (a *App) dial(ctx context.Context, usual time.Duration, adjust func(*ops.Co
 }
 
 // DialConfig returns the invocation's connection settings, for code that contacts the servers without the
-// shared session. usual is the session timeout to use if no flag, environment variable or context sets one; 0
-// selects the ops default.
+// shared session. fallback is the session timeout to use if no flag, environment variable or context sets
+// one; 0 selects the ops default.
 func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, error) {
 	t, err := a.Target(ctx)
 	if err != nil {
@@ -126,8 +126,8 @@ func (a *App) DialConfig(ctx context.Context, usual time.Duration) (ops.Config, 
 	return c, nil
 }
 
-// maxSilentWait is the longest wait for servers that prints no notice. The final error reports the same cause
-// soon enough.
+// maxSilentWait is the longest connection timeout for which no "waiting for a server" notice is printed. With
+// a timeout this short, the final error reports the same cause soon enough.
 const maxSilentWait = 10 * time.Second
 
 // startTimeout returns how long to retry servers that refuse connections, as they do while starting. An

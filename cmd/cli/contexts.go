@@ -32,7 +32,8 @@ func (a *App) ContextOfFlags(cmd *cobra.Command) (config.Context, error) {
 	return c, err
 }
 
-// CheckContext connects to the ensemble of a context and returns the server that has answered.
+// CheckContext tests the named context by connecting and listing "/". It returns the address of the server
+// that replied.
 func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err error) {
 	line := a.InContext(name)
 	ctx, cancel := a.WithTimeout(cmd.Context())
@@ -44,12 +45,12 @@ func (a *App) CheckContext(cmd *cobra.Command, name string) (server string, err 
 		return err
 	})
 	if err != nil {
-		a.Line.Target = line.Line.Target // for the hint
+		a.Line.Target = line.Line.Target // so that the error's hint describes the tested context
 	}
 	return server, explainInterruption(ctx, cmd, err)
 }
 
-// CompleteContexts offers the names of the contexts.
+// CompleteContexts completes the names of stored contexts.
 func (a *App) CompleteContexts(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
 	names, all, err := a.Dirs().Contexts()
 	if err != nil {
@@ -64,7 +65,7 @@ func (a *App) CompleteContexts(_ *cobra.Command, _ []string, word string) ([]str
 	return found, cobra.ShellCompDirectiveNoFileComp
 }
 
-// CompleteEnsembles offers the names of the contexts and of the local clusters.
+// CompleteEnsembles completes the names of stored contexts and local clusters.
 func (a *App) CompleteEnsembles(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	contexts, directive := a.CompleteContexts(cmd, args, word)
 	clusters, _ := a.CompleteClusters(cmd, args, word)

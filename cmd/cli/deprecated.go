@@ -34,7 +34,8 @@ func InterruptSelf(target int) {
 	subprocess.SignalExit{Signal: syscall.SIGINT, Group: target == 0}.Raise()
 }
 
-// Mute leaves signals to the line editor or to a child until restore is called.
+// Mute suspends zooctl's signal handling until restore is called, so that the line editor or a child process
+// can handle signals.
 //
 // Deprecated: use [Signals].
 func (a *App) Mute() (restore func()) { return Signals(a).Suspend() }
@@ -178,7 +179,7 @@ func (a *App) ConfigureAsJava(cfg *ops.Config, files ...string) error {
 	return credentialsOf(a).ConfigureAsJava(cfg, files...)
 }
 
-// JavaTLS returns the TLS settings of a Java client, or usual if they do not turn TLS on.
+// JavaTLS returns the TLS settings of a Java client, or fallback if they do not enable TLS.
 //
 // Deprecated: see [App.ConfigureAsJava].
 func (a *App) JavaTLS(file string, usual *ops.TLS) (*ops.TLS, error) {
@@ -213,7 +214,7 @@ func NumbersLast(root *cobra.Command, words []string) []string {
 	return token.Read(root, words).NumbersLast()
 }
 
-// Sessions returns the loop for a command that has sessions of its own.
+// Sessions returns the reconnect loop for a command that opens its own sessions.
 //
 // Deprecated: use [App.Keep].
 func Sessions(a *App) *session.Loop[*ops.Conn] { return &a.newSessions().Loop }
@@ -235,7 +236,7 @@ func NameChosenEnsemble(a *App) { a.noticeSavedContext() }
 // Deprecated: [App.Keep] does that for a service.
 func (a *App) KeepTrying() { a.Line.service = true }
 
-// WithSession runs f on a session of its own, and again on a new one each time that one expires.
+// WithSession runs f on a new session, and reruns f on another session whenever the current one expires.
 //
 // Deprecated: use [App.Keep].
 func (a *App) WithSession(ctx context.Context, f func(conn *ops.Conn) error) error {
@@ -249,7 +250,8 @@ func (a *App) WithSessionFor(ctx context.Context, wait time.Duration, timeout er
 	return a.Keep(ctx, false).RunFor(ctx, wait, timeout, f)
 }
 
-// Dial opens a new session, which the caller closes. For usual see [App.DialConfig].
+// Dial opens a new session, which the caller must close. fallback is the default session timeout, as in
+// [App.DialConfig].
 //
 // Deprecated: use [App.DoApart] or [App.Keep].
 func (a *App) Dial(ctx context.Context, usual time.Duration) (*ops.Conn, error) {

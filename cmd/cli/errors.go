@@ -26,7 +26,7 @@ var (
 	ErrNoJob = failure.ErrNoJob
 )
 
-// Label returns the beginning of a message: the operation and its path.
+// Label returns the "OP PATH: " prefix of an error message.
 func Label(op, path string) string { return failure.Label(op, path) }
 
 // FileError wraps an error from reading the file given by a flag.
@@ -41,7 +41,8 @@ func WriteError(flag, name string, err error) error { return failure.WriteError(
 // Unreadable wraps a file read error without the file name, for messages that already include it.
 func Unreadable(err error) error { return failure.Unreadable(err) }
 
-// Exit returns the error of a command that has reported its failure itself.
+// Exit returns an error that sets the exit code without printing anything, for a command that has already
+// reported its failure.
 func Exit(code int) error { return failure.Exit(code) }
 
 // Worst combines the exit codes of a command's steps into the most severe one.

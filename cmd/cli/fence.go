@@ -22,7 +22,7 @@ func (a *App) EnclosingLocks() (nodes []string) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable)) {
 		nodes = append(nodes, l.Node)
 	}
-	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set it
+	for node := range strings.SplitSeq(a.Shell.Getenv(recipes.EnvLockNode), "\n") { // a script may have set this variable itself
 		if node != "" && !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
 		}
@@ -30,7 +30,8 @@ func (a *App) EnclosingLocks() (nodes []string) {
 	return nodes
 }
 
-// OnLock returns an App for the ensemble of an inherited lock, or the receiver if that ensemble is unknown.
+// OnLock returns an App that targets the ensemble of the inherited lock whose znode is node. If that ensemble
+// is unknown, it returns the receiver.
 func (a *App) OnLock(ctx context.Context, node string) (*App, error) {
 	for _, l := range slices.Backward(lockenv.Parse(a.Shell.Getenv(lockenv.Variable))) {
 		if l.Node == node && l.Servers != "" {
@@ -78,7 +79,8 @@ func (a *App) fence(cmd *cobra.Command) error {
 	return nil
 }
 
-// LockHeld asks the servers whether the znode of a lock exists now.
+// LockHeld reports whether a lock's znode still exists. It syncs first, so that a lagging server cannot give
+// a stale answer.
 func (a *App) LockHeld(ctx context.Context, node string) (bool, error) {
 	conn, err := a.Conn(ctx)
 	if err != nil {

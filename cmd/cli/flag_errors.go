@@ -25,9 +25,9 @@ import (
 const valueAfterDash hints.Hint = "as in `zooctl {command} PATH -- VALUE`"
 
 var (
-	// longFlag matches what a user could have meant as the name of a long flag.
+	// longFlagPattern matches words that look like a long flag rather than a value that starts with dashes.
 	longFlag = lazyregexp.New(`^--[a-zA-Z][a-z_-]{0,30}(\d{0,2}|[A-Z][a-z]+)$`)
-	// shortFlags matches one shorthand, or a few combined ones.
+	// shortFlagsPattern matches up to three combined short flags, such as -r or -rf.
 	shortFlags = lazyregexp.New(`^-[a-zA-Z]{1,3}$`)
 )
 
@@ -69,7 +69,7 @@ func (a *App) unknownFlag(cmd *cobra.Command, flag string) error {
 	similar := similarFlag(cmd, word)
 	takesText := spec.Of(cmd).Takes(spec.Word) && !spec.Has(cmd, spec.Program)
 	switch wordHint := zkcompat.Hint(word, inShell); {
-	case wordHint != "" && word != flag: // one dash and a long name
+	case wordHint != "" && word != flag: // a long name after a single dash, as in zkCli.sh's -server
 		s.Hint = wordHint
 	case a.Line.parsed.PrecedesCommand(flag):
 		s.Hint = "put the flags of a command after its name"
@@ -124,8 +124,8 @@ func (a *App) lacksValue(cmd *cobra.Command) bool {
 	return takesValue(cmd) && path >= 0 && path < len(tokens)-1 && !slices.ContainsFunc(tokens[path+1:], isArgument)
 }
 
-// checkValueReadAsFlag is for a flag with an invalid value. It returns an error if the whole word was probably
-// meant as the command's value: "-very secret" is parsed as -v with the value "ery secret".
+// checkValueReadAsFlag is called when the named flag has an invalid value. It returns an error if the whole
+// word was probably meant as znode data: "-very secret" is parsed as -v with the value "ery secret".
 func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
 	for _, t := range a.Line.parsed.Tokens {
 		attached := t.Value != "" && !strings.HasPrefix(t.Word, "--") && strings.HasSuffix(t.Word, t.Value)
@@ -136,6 +136,8 @@ func (a *App) checkValueReadAsFlag(cmd *cobra.Command, name string) error {
 	return nil
 }
 
+// dashValueError returns the usage error for a word that was parsed as a flag but may be a value that starts
+// with "-". Where possible, its hint suggests putting "--" before the value.
 func dashValueError(cmd *cobra.Command, reason string) error {
 	if cmd.HasSubCommands() || spec.Has(cmd, spec.Program) { // here, "--" does not introduce a value
 		return UsageErrorf(cmd, "%s", reason)

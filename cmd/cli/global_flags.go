@@ -72,6 +72,8 @@ func (a *App) resolveSettings(cmd *cobra.Command) error {
 	return nil
 }
 
+// applyEnvironment sets the global flags that were not given from their environment variables, and fills in
+// a.IsSet.
 func (a *App) fromEnvironment(cmd *cobra.Command) error {
 	a.Line.flags = cmd.Root().PersistentFlags()
 	r := resolverOf(a)

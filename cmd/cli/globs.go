@@ -50,7 +50,7 @@ func (a *App) checkGlobs(cmd *cobra.Command) error {
 	return nil
 }
 
-// hasBareStar reports whether a name in path is "*" or "**".
+// hasBareStar reports whether a whole component of path is "*" or "**".
 func hasBareStar(path string) bool {
 	return strings.Contains(path+"/", "/*/") || strings.Contains(path+"/", "/**/")
 }
@@ -85,7 +85,7 @@ func (a *App) firstGlobMatch(cmd *cobra.Command, path string) string {
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
-		return "" // the command reports that, or waits for the servers
+		return "" // the command itself will report the error or wait for the servers
 	}
 	matches, _ := conn.Glob(ctx, globPrefix(path)) // an invalid pattern is treated as a literal name
 	if len(matches) == 0 || matches[0] == globPrefix(path) {

@@ -49,7 +49,8 @@ func (a *App) Addressed(hint string) string {
 	return hint
 }
 
-// asTyped rewrites the commands in message for zooctl's shell when running inside it.
+// adaptForShell removes the leading "zooctl" from the commands quoted in message when running inside zooctl's
+// shell.
 func (a *App) asTyped(message string) string {
 	if a.Shell.InShell {
 		return hints.ForShell(message)
@@ -57,7 +58,8 @@ func (a *App) asTyped(message string) string {
 	return message
 }
 
-// noticeWithHint is [App.Notice] for a message that may have a hint in it.
+// noticeWithHint is like [App.Notice], but first adds the ensemble flags to any command that message
+// suggests.
 func (a *App) noticeWithHint(message string) { a.Notice(a.Addressed(message)) }
 
 // destinationFlags returns the flags that select cmd's destination ensemble if its last argument specifies

@@ -17,7 +17,7 @@ func (a *App) Notice(line string) {
 	}
 }
 
-// Warn writes a message to stderr that --quiet must not hide.
+// Warn writes a message to stderr, even if --quiet is set.
 func (a *App) Warn(line string) {
 	fmt.Fprintln(a.Err, a.paintMessage(palette.Warning, "zooctl:"), render.Escape(a.asTyped(line)))
 }

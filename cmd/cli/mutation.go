@@ -81,7 +81,7 @@ func (a *App) Gate(cmd *cobra.Command) (*mutation.Gate, error) {
 	return g, nil
 }
 
-// LineGate is [App.Gate] for the running command.
+// LineGate calls [App.Gate] with the running command.
 func (a *App) LineGate() (*mutation.Gate, error) { return a.Gate(a.Line.cmd) }
 
 // sharingTimeout returns a function like [App.Do] whose calls share a single --timeout budget.
@@ -132,8 +132,9 @@ func (a *App) finishUnsaved(err error) {
 	}
 }
 
-// WriteUnsaved runs one write of a command stream under the safeguards, without saving the old state for
-// undo. It never prompts, because stdin carries the following commands.
+// WriteUnsaved performs one write for a command that reads its operations from stdin. It applies the
+// safeguards, but does not save the old state for undo. It never prompts, because the prompt would consume
+// the following input.
 func (a *App) WriteUnsaved(write func() error) error {
 	g, err := a.LineGate()
 	if err != nil {

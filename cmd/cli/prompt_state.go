@@ -5,7 +5,7 @@ import "github.com/zooctl/zooctl/ops"
 // PromptState is the information about the ensemble that a shell prompt displays.
 type PromptState struct {
 	Name         string // the cluster name, context name or first server
-	Context      string // empty unless a context names the ensemble
+	Context      string // the context name, or "" if the ensemble was not selected by context
 	ReadOnly     bool   // write commands are rejected
 	Protected    bool   // write commands need confirmation
 	Disconnected bool   // the session is currently disconnected
@@ -22,7 +22,7 @@ func (a *App) PromptState() PromptState {
 	switch {
 	case a.Shell.isDemo(chosen.Servers):
 		s.Name = "demo"
-	case err != nil: // the next command reports it
+	case err != nil: // the next command reports the error
 	case chosen.Cluster != "":
 		s.Name = chosen.Cluster
 	case chosen.Context != "":

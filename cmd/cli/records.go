@@ -11,9 +11,10 @@ import (
 // DemoRecords is the subdirectory of a demo cluster's directory that holds its undo records.
 const DemoRecords = "records"
 
-// recordsDir returns the directory for the undo journal and import marks of the invocation's ensemble, or "".
-// A demo's records, including those written from other terminals, are stored with its cluster so that they
-// are deleted with it.
+// recordsDir returns the directory that stores the undo journal and import records for the invocation's
+// ensemble, or "" if there is none. For a cluster started by 'zooctl demo', it is inside the cluster's
+// directory, so that the records are deleted with the cluster. That includes records written from other
+// terminals.
 func (a *App) recordsDir() string {
 	if c := a.localCluster(); c != nil {
 		dir := filepath.Join(c.Folder(), DemoRecords)

@@ -48,7 +48,7 @@ type Problem struct {
 	Log []string `json:"log,omitempty"` // the log tail of a server that failed to start
 
 	example string // a valid command line, shown after a usage error
-	notNow  bool   // busy or timed out; --quiet hides it
+	notNow  bool   // a lock was busy or a wait timed out; --quiet hides such problems
 }
 
 // Report shows err, if any, to the user and returns the exit status.

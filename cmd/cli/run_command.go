@@ -97,7 +97,7 @@ func Child(a *App, argv, env []string) runner.Command {
 	return run
 }
 
-// ChildCommand returns a [Child] that works on the ensemble t.
+// ChildCommand returns a [Child] whose environment variables select the ensemble t.
 func (a *App) ChildCommand(t *Target, argv []string) runner.Command {
 	return Child(a, argv, resolverOf(a).ChildEnvironment(t))
 }

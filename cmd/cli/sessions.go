@@ -32,6 +32,8 @@ func (a *App) newSessions() *target.Sessions {
 	return s
 }
 
+// noticeSavedContext prints a notice if a non-interactive command relies on the ensemble saved by 'context
+// use'.
 func (a *App) noticeSavedContext() {
 	// Not advice: the message mentions 'context use' only as the cause.
 	if a.Line.usesSavedContext && !a.Answerable {
@@ -40,14 +42,15 @@ func (a *App) noticeSavedContext() {
 	}
 }
 
+// allowOfflineExit registers conn so that the command can exit while no server is reachable.
 func (a *App) watchDeparture(conn *ops.Conn) {
 	if a.Line.cmd != nil {
 		a.Line.departure.Watch(a.Line.cmd.Context(), conn)
 	}
 }
 
-// WorkerSignals prepares the process to run as a worker and sets up two-stage shutdown: the first signal
-// cancels begin, and a later one cancels ctx.
+// WorkerSignals prepares the process to run as a queue or pool worker, and sets up two-stage shutdown. The
+// first signal cancels begin, so that the worker starts no new work. A later signal cancels ctx.
 func WorkerSignals(a *App) (ctx, begin context.Context, stop func()) {
 	if !a.Shell.InShell { // a shell's other commands may need more threads
 		subprocess.UseOneProcessor()

@@ -32,13 +32,13 @@ type ShellState struct {
 	InShell          bool                      // commands are run by zooctl's shell
 	Ensemble         Ensemble                  // the shell's current ensemble
 	PreviousEnsemble Ensemble                  // where 'use -' goes
-	pinned           *target.Kept              // the pinned ensemble; nil outside a shell and browse
+	pinned           *target.Kept              // the ensemble fixed by [App.KeepEnsemble]; nil outside a shell and browse
 	Interactive      bool                      // a user enters the commands, at a prompt or in browse
 	Background       bool                      // this is a holder process; see [App.InBackground]
 	Sources          int                       // depth of nested source commands
 	Script           bool                      // commands are read from stdin
 	MidLine          bool                      // the last output did not end with a newline
-	Demo             *localcluster.Cluster     // the throw-away ensemble of the shell, if it has one
+	Demo             *localcluster.Cluster     // the temporary cluster started by 'zooctl demo', or nil
 	Typed            func() []string           // the lines typed at the prompt, oldest first
 	Exited           bool                      // 'exit' has run
 	ExitStatus       int                       // the status that 'exit' was given
@@ -46,12 +46,12 @@ type ShellState struct {
 	inJob            bool                      // this is a background job, which receives no signals
 	shownForms       map[string]bool           // the zooctl equivalents of zkCli.sh commands that were shown already
 	Muted            atomic.Int32              // while above 0, a child or the line editor handles signals
-	LastSignal       atomic.Int32              // the last signal
+	LastSignal       atomic.Int32              // the number of the last signal received
 	signals          *subprocess.Signals       // nil until Listen
 	exitSignal       subprocess.SignalExit     // the signal to re-raise when the process exits
 
 	Interrupted      bool // SIGINT interrupted the command and will terminate this process
-	ChildInterrupted bool // likewise, but Ctrl-C reached only a child that owned the terminal
+	ChildInterrupted bool // like Interrupted, but Ctrl-C reached only a child that owned the terminal
 
 	Shells  []*shell.Shell      // shells with asynchronous output: the interactive one and any with jobs
 	Watches *watches.Set        // nil outside a shell and in background jobs

@@ -28,6 +28,8 @@ func resolverOf(a *App) *target.Resolver {
 	}
 }
 
+// boundFlags returns the invocation's explicit connection flags and the ensemble that they are restricted to,
+// if any.
 func (l *line) boundFlags() target.BoundFlags {
 	return target.BoundFlags{Settings: givenFlags(l.flags), For: l.flagsFor}
 }
@@ -55,7 +57,7 @@ func (a *App) ChosenEnsemble() (Ensemble, error) {
 	return chosen, err
 }
 
-// NamedEnsemble returns the context with a name, or else the local cluster.
+// NamedEnsemble resolves name as a stored context or, if there is no such context, as a local cluster.
 func (a *App) NamedEnsemble(name string) (Ensemble, error) { return resolverOf(a).NamedEnsemble(name) }
 
 // KeepEnsemble pins the current ensemble for subsequent commands, even if another process changes the
@@ -99,7 +101,7 @@ func (s *ShellState) use(kept *target.Kept) {
 	s.Ensemble, s.pinned = kept.Ensemble, kept
 }
 
-// isDemo reports whether servers are those of this shell's demo.
+// isDemo reports whether servers is the connection string of this shell's demo cluster.
 func (s *ShellState) isDemo(servers string) bool {
 	return s.pinned != nil && s.pinned.Demo && s.pinned.Ensemble.Servers == servers
 }

@@ -21,7 +21,7 @@ import (
 // invocation's own command line, since an inherited timeout is meant for the commands that support it.
 type timeoutUse struct {
 	applied, warned atomic.Bool
-	inShell         bool // the invocation is a line of a shell
+	inShell         bool // the command runs inside zooctl's shell
 }
 
 // timeoutKey marks a context that --timeout limits.
@@ -46,7 +46,7 @@ func (a *App) warnIfUnlimited(ctx context.Context) {
 	if a.Line.timeoutUse == nil || ctx.Value(timeoutKey{}) != nil {
 		return
 	}
-	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") { // with --limit, the two flags were not confused
+	if cmd := a.Line.cmd; !isWorker(cmd) || !cmd.Flags().Changed("limit") { // a user who gave a worker both flags has not mistaken --timeout for --limit
 		a.warnOfIgnoredTimeout()
 	}
 }
@@ -66,9 +66,9 @@ func (a *App) warnOfIgnoredTimeout() {
 		return
 	}
 	switch flags := cmd.Flags(); {
-	case spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // as in flock(1)
+	case spec.Waits(cmd) && !spec.WaitOf(cmd).Given && !flags.Changed("try"): // in flock(1), --timeout limits the wait
 		a.Notice(fmt.Sprintf("--timeout does not limit a wait; to give up after %v, use -w %[1]v", limit))
-	case isWorker(cmd) && !flags.Changed("limit"): // as in GNU parallel
+	case isWorker(cmd) && !flags.Changed("limit"): // in GNU parallel, --timeout limits each job
 		a.Notice(fmt.Sprintf("--timeout does not limit the command; to end it after %v, use --limit %[1]v", limit))
 	case spec.Has(cmd, spec.Watches) && flags.Lookup("for") != nil:
 		a.Notice(CommandName(cmd) + ": --timeout does not end a watch; --for TIME does")
@@ -77,10 +77,12 @@ func (a *App) warnOfIgnoredTimeout() {
 	}
 }
 
+// isWorker reports whether cmd is a queue or pool worker, which it recognizes by the --until-empty flag.
 func isWorker(cmd *cobra.Command) bool { return cmd.Flags().Lookup("until-empty") != nil }
 
 // explainInterruption returns the error to report for work that failed with err, possibly because of
-// --timeout or a signal. An unanswered write takes precedence, because scripts retry after a timeout.
+// --timeout or a signal. If a write got no reply, it reports an unknown outcome rather than a timeout,
+// because a script that retries after a timeout could apply the write twice.
 func explainInterruption(ctx context.Context, cmd *cobra.Command, err error) error {
 	if err == nil || ctx.Err() == nil || errors.Is(err, ops.ErrOutcomeUnknown) {
 		return err

@@ -52,7 +52,7 @@ func argumentsOf(l token.Line) iter.Seq2[string, spec.Kind] {
 // IsMissingPath reports whether word is a path argument of the command line words and no such znode or file
 // can be found.
 func IsMissingPath(ctx context.Context, a *App, words []string, word string) bool {
-	const maxBefore = 8 // words before an inner command, as in: repeat 3 1s rm /a
+	const maxBefore = 8 // how far to look for a wrapped command, as in "repeat 3 1s rm /a"
 	for start := range min(len(words), maxBefore) {
 		l, _ := a.tokenize(words[start:])
 		for arg, kind := range argumentsOf(l) {

@@ -37,7 +37,7 @@ func (a *App) isMissing(cmd *cobra.Command, path string) bool {
 	defer cancel()
 	conn, err := a.Conn(ctx)
 	if err != nil {
-		return false // the command reports that, or waits for the servers
+		return false // the command itself will report the error or wait for the servers
 	}
 	_, exists, err := conn.Exists(ctx, path)
 	return err == nil && !exists

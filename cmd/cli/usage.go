@@ -29,7 +29,7 @@ func surplusArguments(cmd *cobra.Command, format string, args ...any) error {
 	return &Failure{Op: CommandName(cmd), Err: newUsageError(cmd, format, args...), Hint: hint}
 }
 
-// CommandName is the name of a command as it is typed after zooctl: "lock run".
+// CommandName returns the full name of cmd without the leading "zooctl", such as "lock run".
 func CommandName(cmd *cobra.Command) string {
 	if cmd == nil {
 		return ""
@@ -101,7 +101,8 @@ func CommandGroup(cmd *cobra.Command, subs ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// CheckName calls use if the name is valid for a znode, and fails otherwise.
+// CheckName passes name to use if it is a valid znode name. Otherwise it returns a usage error, in which what
+// describes the argument.
 func CheckName(cmd *cobra.Command, what, name string, use func(string)) error {
 	if name == "" || ops.Base("/"+name) != name || ops.CheckPath("/"+name) != nil {
 		return UsageErrorf(cmd, "%s %q cannot be the name of a znode", what, name)

@@ -24,6 +24,7 @@ import (
 // Value reads znode data from an argument, from stdin ("-") or from --file.
 type Value struct{ File string }
 
+// Flag registers --file on cmd.
 func (v *Value) Flag(cmd *cobra.Command) {
 	spec.FileVar(cmd.Flags(), &v.File, "file", "", "read the value from `FILE`")
 }

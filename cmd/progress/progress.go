@@ -15,7 +15,7 @@ import (
 	"golang.org/x/term"
 )
 
-// showDelay is how long work takes before a bar appears.
+// showDelay is how long an operation must run before its progress bar appears.
 const showDelay = 500 * time.Millisecond
 
 // Bar is a progress bar. It is safe for concurrent use.
@@ -30,8 +30,8 @@ type Bar struct {
 	bar       *mpb.Bar
 }
 
-// Start returns a bar labelled what for total steps; 0 means the total is unknown. The bar appears only if w
-// is a terminal. The caller must call Stop.
+// Start returns a bar with the given label and total number of steps; 0 means the total is unknown. The bar
+// appears only if w is a terminal. The caller must call Stop.
 func Start(w io.Writer, what string, total int) *Bar {
 	b := &Bar{total: total, began: time.Now()}
 	b.label.Store(&what)
@@ -44,7 +44,7 @@ func Start(w io.Writer, what string, total int) *Bar {
 // Set sets the number of completed steps.
 func (b *Bar) Set(done int) { b.Show("", done) }
 
-// Show is like Set, but also changes the label to what unless what is empty.
+// Show is like Set, but also replaces the bar's label unless label is empty.
 func (b *Bar) Show(what string, done int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -21,8 +21,7 @@ type (
 	Size int64
 	// Hex is a number shown in hexadecimal, such as a zxid or a session ID.
 	Hex int64
-	// Span is a duration, shown to three digits on a terminal and exactly in
-	// a pipe.
+	// Span is a duration, rounded to two decimal places on a terminal ("1.25s") and exact in a pipe.
 	Span time.Duration
 	// Age is a start time. A terminal shows the elapsed time ("9m"), and a pipe the exact timestamp.
 	Age time.Time

@@ -14,18 +14,19 @@ import (
 // wide enough for an address with port, a session ID or any number.
 const minColumn = 24
 
-// tableFit makes the rows of a table fit the window.
+// tableFit chooses the columns and column widths that make a table fit the window.
 type tableFit struct {
 	windowWidth, gap int   // window width (unlimited if not positive), and the space between cells
 	wrapAll          bool  // wrap long cells instead of truncating or dropping them
-	natural          []int // the widest cell of each column so far
+	natural          []int // the width of the widest cell in each column so far
 	kept             []int // indexes of the visible columns, chosen from the first batch of rows
 	widths           []int // widths of the visible columns
 	shortened        bool
 	stacked          bool // a prose column does not fit, so each row is printed as a record
 }
 
-// measure sets the columns and their widths for the next rows.
+// measure updates the column widths for a batch of rows. For the first batch, it also decides which columns
+// to drop.
 func (f *tableFit) measure(head []string, rows [][]cell) {
 	first := f.natural == nil
 	if first {
@@ -74,7 +75,8 @@ func (f *tableFit) capWidths(maxWidth int) bool {
 	return f.windowWidth <= 0 || total <= f.windowWidth
 }
 
-// leastUseful returns the index in kept of the last empty column, or else of the last column.
+// columnToDrop returns the index in visibleColumns of the last empty column, or of the last column if none is
+// empty.
 func (f *tableFit) leastUseful(rows [][]cell) int {
 	for at := len(f.kept) - 1; at > 0; at-- {
 		i := f.kept[at]

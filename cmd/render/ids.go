@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// isID reports whether a number in a field of this name is a zxid or a session id.
+// isIDField reports whether the named JSON field holds a zxid or a session ID.
 func isID(field []byte) bool {
 	switch string(field) {
 	case "zxid", "czxid", "mzxid", "pzxid", "after", "ephemeralOwner", "session", "session_id":

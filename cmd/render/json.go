@@ -102,8 +102,9 @@ func (w jsonWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// escapeQuoted escapes the control characters that JSON and YAML allow within quotes. The value stays the
-// same, and neither format writes them outside quotes.
+// escapeQuoted replaces the control characters that JSON and YAML encoders leave in quoted strings with
+// \uXXXX escapes. The decoded value does not change. No parsing is needed, because these characters never
+// occur outside quotes.
 func escapeQuoted(b []byte) []byte {
 	if !bytes.ContainsFunc(b, isUnescapedControl) {
 		return b
@@ -119,6 +120,6 @@ func escapeQuoted(b []byte) []byte {
 	return safe
 }
 
-// isUnescapedControl reports whether r is a control character above the space. Lower ones are already escaped, or
-// separate values.
+// isUnescapedControl reports whether r is a control character that an encoder may leave unescaped. Characters
+// below U+0020 are excluded: they are either already escaped or whitespace between values.
 func isUnescapedControl(r rune) bool { return r >= ' ' && isControl(r) }

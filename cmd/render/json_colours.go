@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// jsonSpans returns the colours of valid, indented JSON.
+// jsonSpans returns the syntax highlighting spans for text, which must be valid, indented JSON.
 func jsonSpans(text string) []palette.Span {
 	var spans []palette.Span
 	for at := 0; at < len(text); {

@@ -125,7 +125,7 @@ func (p *page) setHeader(table *tablewriter.Table, fit *tableFit, head []string,
 	table.Options(tablewriter.WithRowAlignmentConfig(tw.CellAlignment{PerColumn: align}))
 }
 
-// fitted returns the texts of the cells that are shown.
+// fitRow returns the text of each visible cell in row, wrapped or truncated to its column width.
 func (p *page) fitted(fit *tableFit, row []cell) []string {
 	texts := make([]string, len(fit.kept))
 	for at, i := range fit.kept {
@@ -157,7 +157,8 @@ func (t *borderlessRenderer) Row(_ []string, row tw.Formatting) {
 	t.line(cells, cells)
 }
 
-// line writes texts with the alignment of cells.
+// writeLine writes one table line. It takes the content from texts and the alignment from cells, so that a
+// heading is aligned like the rows below it.
 func (t *borderlessRenderer) line(texts, cells map[int]tw.CellContext) {
 	for i, width := range t.fit.widths {
 		text := texts[i].Data

@@ -35,7 +35,7 @@ func fill(v reflect.Value) {
 				fill(v.Field(i))
 			}
 		}
-	case !v.CanSet(): // an embedded pointer to a private type
+	case !v.CanSet(): // an embedded pointer to an unexported type cannot be replaced
 	case kind == reflect.Slice:
 		c := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 		reflect.Copy(c, v)

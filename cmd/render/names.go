@@ -6,7 +6,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Names is a table that a terminal shows as names side by side, as ls(1) does.
+// Names is a table that a terminal shows as a multi-column list of names, like ls(1). Other outputs show the
+// embedded Table.
 type Names[T any] struct {
 	Table[T]
 	Label func(T) (name, mark string)
@@ -47,8 +48,8 @@ func (n Names[T]) text(p *page) error {
 	return failure
 }
 
-// arrange returns the fewest rows in which names of these widths fit, and the width of each column
-// with its gap.
+// arrangeColumns lays out names of the given widths in as few rows as fit the available width. It returns the
+// number of rows and the width of each column, including the gap after it.
 func arrange(widths []int, room int) (height int, columns []int) {
 	const gap = 2
 	for n := min(len(widths), room/(1+gap)+1); n > 1; n-- {

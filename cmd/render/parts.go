@@ -10,7 +10,7 @@ type Parts struct {
 
 func (s Parts) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
 
-// rows returns no table: each part has its own columns.
+// rows returns nil, because the parts have different columns and cannot form one table.
 func (s Parts) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Parts) text(p *page) error {

@@ -38,7 +38,8 @@ func afterHBasePrefix(data []byte) ([]byte, bool) {
 	return bytes.CutPrefix(data, []byte("PBUF"))
 }
 
-// protobuf formats a message without its schema. It fails unless all of data is valid fields.
+// formatProtobuf formats a protobuf message by field number, since its schema is unknown. It returns false
+// unless all of data consists of valid fields.
 func protobuf(data []byte, depth int) (string, bool) {
 	var b strings.Builder
 	for len(data) > 0 {
@@ -56,7 +57,8 @@ func protobuf(data []byte, depth int) (string, bool) {
 	return b.String(), true
 }
 
-// protobufField formats the value at the start of data. Its size is not positive if it is invalid.
+// formatProtobufField formats the field value at the start of data and returns its encoded size. size is zero
+// or negative if the value is invalid.
 func protobufField(wireType uint64, data []byte, depth int) (text string, size int) {
 	number, n := binary.Uvarint(data)
 	switch {

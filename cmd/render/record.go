@@ -9,7 +9,7 @@ import (
 // Field is one line of a Record.
 type Field struct {
 	Name  string
-	Value any // as in Column.Cell
+	Value any // any type that Column.Cell may return
 }
 
 // Record is a single object, with a line for each field. JSON and YAML show Value.
@@ -54,7 +54,7 @@ type Text struct {
 
 func (t Text) values() (shape, iter.Seq2[any, error]) { return single(t.Value) }
 
-// rows returns no table: a text has no columns.
+// rows returns nil, because a Text has no tabular form.
 func (t Text) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Text) text(p *page) error {
@@ -71,12 +71,12 @@ type Silent struct{ Value any }
 
 func (s Silent) values() (shape, iter.Seq2[any, error]) { return single(s.Value) }
 
-// rows returns no table.
+// rows returns nil, because a Silent has no tabular form.
 func (s Silent) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Silent) text(*page) error { return nil }
 
-// Listed is an object that text output shows as a table of its parts, and JSON and YAML as a whole.
+// Listed is a view that prints Table in the text formats, and the single object Value in JSON and YAML.
 type Listed[T any] struct {
 	Value any
 	Table[T]

@@ -28,8 +28,8 @@ func CheckFormat(format string) error {
 // A View is a command result that can be printed in every format. Implementations include [Table], [Record],
 // [Tree], [Data], [Stream], [Text], [Parts] and [Silent].
 type View interface {
-	values() (shape, iter.Seq2[any, error]) // for programs: JSON and YAML
-	text(p *page) error                     // for people and pipes
+	values() (shape, iter.Seq2[any, error]) // returns the data for JSON and YAML output
+	text(p *page) error                     // writes the text format, for a terminal or a pipe
 	rows() (head []string, rows iter.Seq2[[]any, error])
 }
 
@@ -49,7 +49,7 @@ type Printer struct {
 	Terminal bool             // Out is a terminal
 	Colour   bool             // Out understands colour and the user wants it
 	Now      func() time.Time // the reference for relative times; nil means time.Now
-	Width    int              // columns of the terminal, which tables fit unless Format is wide; 0 is no limit
+	Width    int              // terminal width that tables must fit, unless Format is "wide"; 0 means no limit
 }
 
 // page is the writer and the settings for printing one view as text.
@@ -105,7 +105,7 @@ func single(v any) (shape, iter.Seq2[any, error]) {
 	return shapeSingle, func(yield func(any, error) bool) { yield(v, nil) }
 }
 
-// Rows makes the rows of a Table or the events of a Stream from a slice.
+// Rows converts a slice to the iterator that Table.Rows and Stream.Events expect.
 func Rows[T any](rows []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for _, row := range rows {

@@ -57,7 +57,7 @@ func IsStream(v View) bool {
 	return form == shapeStream
 }
 
-// rows returns no table: the width of the next event is unknown.
+// rows returns nil. A stream cannot be drawn as a table, because the width of future events is unknown.
 func (s Stream[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (s Stream[T]) text(p *page) error {
@@ -99,7 +99,7 @@ func names[T any](columns []Column[T]) []string {
 	return head
 }
 
-// cells yields the cells of each row, in a slice that is reused for the next.
+// rowCells yields the cell values of each row. The yielded slice is reused between rows.
 func cells[T any](rows iter.Seq2[T, error], columns []Column[T]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		if rows == nil {

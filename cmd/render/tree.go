@@ -6,7 +6,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Tree is a hierarchy. JSON and YAML show Root.
+// Tree is a view that draws a hierarchy like tree(1). JSON and YAML show Root.
 type Tree[T any] struct {
 	Root     T
 	Label    func(T) string
@@ -16,7 +16,7 @@ type Tree[T any] struct {
 
 func (t Tree[T]) values() (shape, iter.Seq2[any, error]) { return single(t.Root) }
 
-// rows returns no table: a tree is drawn with lines.
+// rows returns nil, because a Tree has no tabular form.
 func (t Tree[T]) rows() ([]string, iter.Seq2[[]any, error]) { return nil, nil }
 
 func (t Tree[T]) text(p *page) error {

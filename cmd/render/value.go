@@ -22,7 +22,7 @@ const (
 	// maxNesting is the deepest JSON that is indented. The amount of indentation grows quadratically with
 	// depth.
 	maxNesting = 32
-	// maxArrayLine is the width up to which an array of JSON stays on one line.
+	// maxInlineArrayWidth is the maximum width of a JSON array that is printed on one line.
 	maxArrayLine = 60
 )
 
@@ -43,7 +43,7 @@ func Styled(data []byte) palette.Text { return interpret(data).styled(true) }
 
 func (p *page) value(data []byte) string { return p.painted(interpret(data).styled(p.colour)) }
 
-// styled returns the notes and the text.
+// styled returns the text for display, preceded by a line of notes if there are any.
 func (v value) styled(colourJSON bool) palette.Text {
 	text := palette.Text{Plain: v.text}
 	if v.json && colourJSON {
@@ -61,7 +61,7 @@ func (v value) notesText() string { return "(" + strings.Join(v.notes, "; ") + "
 func Preview(data []byte, width int) string {
 	v := interpret(data)
 	if v.hex || (v.text == "" && len(v.notes) > 0) {
-		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview has no dump
+		note, _, _ := strings.Cut(v.notes[0], hexLimitNote) // a preview omits the hex dump, so drop the remark about its length
 		return ellipsize("("+note+")", width)
 	}
 	var line strings.Builder
@@ -74,9 +74,10 @@ func Preview(data []byte, width int) string {
 	return strings.Clone(ellipsize(strings.TrimSpace(line.String()), width))
 }
 
-// hexLimitNote begins the part of a note that says how much of binary data is shown.
+// hexLimitNote starts the remark that a hex dump was truncated. Preview cuts the note there.
 const hexLimitNote = ", the first"
 
+// decodeForDisplay decompresses data if necessary, detects its format and converts it to text.
 func interpret(data []byte) value {
 	var v value
 	if plain, err := content.Decode(data, "auto"); err == nil && !bytes.Equal(plain, data) {
@@ -190,7 +191,8 @@ func isDamagedText(data []byte) bool {
 	return 4*bad < len(data)
 }
 
-// isLatin1 reports whether data is not UTF-8, but printable in ISO 8859-1 and at least a third ASCII.
+// isLatin1 reports whether data is probably ISO 8859-1 text: it is not valid UTF-8, has only printable
+// characters, and is at least one third ASCII.
 func isLatin1(data []byte) bool {
 	ascii := 0
 	for _, b := range data {
@@ -204,8 +206,8 @@ func isLatin1(data []byte) bool {
 	return 3*ascii >= len(data) && !utf8.Valid(data)
 }
 
-// ReadableName decodes the names in a path that are encoded URLs, as Dubbo registers them. The
-// result is not escaped.
+// ReadableName decodes the components of path that are percent-encoded URLs, such as those that Dubbo
+// registers. The result is not escaped for a terminal.
 func ReadableName(path string) string {
 	if !strings.Contains(path, "%") {
 		return path
@@ -219,8 +221,8 @@ func ReadableName(path string) string {
 	return strings.Join(names, "/")
 }
 
-// decodeURL decodes only whole URLs. No name of a znode contains "://", so the result cannot be
-// mistaken for the name of another znode.
+// decodeURL percent-decodes text and reports whether the result is a complete URL. A znode name cannot
+// contain "://", so a decoded URL cannot be mistaken for the name of another znode.
 func decodeURL(text string) (string, bool) {
 	if !strings.Contains(text, "%") || strings.ContainsAny(text, "/: \n\"") {
 		return "", false

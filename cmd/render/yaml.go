@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
-// yaml writes the values of v as YAML. It converts their JSON, so that both have the same fields in the same
-// order. Each event of a stream is a document.
+// writeYAML writes v as YAML. It converts from the JSON encoding, so that both formats have the same fields
+// in the same order. Each event of a stream is a separate document.
 func (p Printer) yaml(w *bufio.Writer, v View) error {
 	form, values := v.values()
 	n := 0
@@ -66,7 +66,7 @@ func yamlNode(v any) (*yaml.Node, error) {
 	return yamlValue(dec)
 }
 
-// yamlValue reads the next value of dec.
+// yamlValue converts the next JSON value from dec to a YAML node.
 func yamlValue(dec *json.Decoder) (*yaml.Node, error) {
 	token, err := dec.Token()
 	if err != nil {
@@ -111,7 +111,8 @@ var ambiguousScalar = sync.OnceValue(func() *regexp.Regexp {
 		`|\d{4}-\d\d?-\d\d?([Tt \t].*)?)$`)
 })
 
-// style double-quotes strings with special characters: YAML's other styles fold line breaks.
+// yamlStringStyle returns the quoting style for s. Strings with control characters or leading whitespace are
+// double-quoted, because the other styles may not preserve them. So are strings that resemble another type.
 func style(s string) yaml.Style {
 	if escape(s, "\n\t") != s || strings.HasPrefix(s, "\n") || strings.HasPrefix(s, "\t") || strings.HasPrefix(s, " ") {
 		return yaml.DoubleQuotedStyle

@@ -29,6 +29,6 @@ ensemble and no program that the shell runs.`,
 			return cli.AddIdentity(a, cmd, args[0], secret)
 		},
 	}
-	cmd.Flags().SetInterspersed(false) // an error about an unknown flag would repeat a secret that begins with -
+	cmd.Flags().SetInterspersed(false) // otherwise a secret starting with "-" would be echoed in an "unknown flag" error
 	return foregroundOnly(a, cmd)
 }

@@ -74,7 +74,8 @@ an interactive shell runs first.`,
 	return cmd
 }
 
-// splitDefinition turns NAME='COMMAND ARG…', as sh takes it, into separate words.
+// splitDefinition converts an sh-style alias definition, NAME='COMMAND ARG…', into separate words. Other
+// arguments are returned unchanged.
 func splitDefinition(args []string) ([]string, error) {
 	if len(args) == 0 {
 		return nil, nil
@@ -102,7 +103,7 @@ func expandAlias(a *cli.App, words []string) []string {
 	return words
 }
 
-// run runs the words of a line, whose first may be an alias.
+// runWithAliases expands a leading alias in words and runs the command.
 func run(ctx context.Context, a *cli.App, words []string) int {
 	return a.Run(ctx, expandAlias(a, words))
 }

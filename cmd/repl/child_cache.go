@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	// listTimeout bounds the time that a list of children may take.
+	// listTimeout limits how long reading a child list may take.
 	listTimeout = 10 * time.Second
 	// listIdle is how long the watches are kept after completion last used them.
 	listIdle = time.Minute
-	// maxLists is the largest number of watches.
+	// maxCachedLists is the maximum number of cached child lists, each of which has a watch.
 	maxLists = 64
 )
 
@@ -42,8 +42,8 @@ type childCache struct {
 
 // suggestionView is the part of the shell that displays suggestions.
 type suggestionView interface {
-	Renew() // the suggestions have changed
-	Hide()  // the suggestions are no longer watched
+	Renew() // refreshes the suggestions after they have changed
+	Hide()  // hides suggestions that are no longer kept up to date
 }
 
 // znodeList is the children of one znode.
@@ -134,7 +134,7 @@ func (z *childCache) connect(a *cli.App) *listSession {
 			case <-s.ctx.Done():
 			case <-s.conn.Lost():
 			}
-			_ = s.conn.Close() // it has no ephemeral znodes
+			_ = s.conn.Close() // the error does not matter, since the session has no ephemeral znodes
 		}
 		z.mu.Lock()
 		defer z.mu.Unlock()
@@ -145,7 +145,8 @@ func (z *childCache) connect(a *cli.App) *listSession {
 	return s
 }
 
-// follow reads a list, and forgets it when it changes.
+// loadAndWatch reads the children of path into l and waits for them to change. It then evicts l from the
+// cache, and refreshes the suggestions if they came from l.
 func (z *childCache) follow(s *listSession, path string, l *znodeList) {
 	<-s.open // the dial has its own timeout and is cancelled with the session
 	ctx, cancel := context.WithCancelCause(s.ctx)

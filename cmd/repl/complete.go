@@ -110,7 +110,7 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 		return !strings.HasPrefix(f.Name(), stem) || (stem == "" && f.Name()[0] == '.')
 	})
 	var all []shell.Suggestion
-	if total := len(files); total > maxSuggested { // the last name limits the common prefix of the omitted ones
+	if total := len(files); total > maxSuggested { // Tab inserts the common prefix, so add a hidden entry that stands for the omitted names
 		all = append(all, shell.Suggestion{Text: typed + files[total-1].Name(), Total: total, Hidden: true})
 		files = files[:maxSuggested]
 	}
@@ -122,7 +122,7 @@ func suggestFiles(a *cli.App, text string) []shell.Suggestion {
 	return all
 }
 
-// suggestAliases suggests the aliases that begin with a text.
+// suggestAliases suggests the aliases whose names start with text.
 func suggestAliases(a *cli.App, text string) []shell.Suggestion {
 	var all []shell.Suggestion
 	for _, name := range slices.Sorted(maps.Keys(a.Shell.Aliases)) {
@@ -133,7 +133,7 @@ func suggestAliases(a *cli.App, text string) []shell.Suggestion {
 	return all
 }
 
-// suggestZkCli suggests the commands of zkCli.sh that begin with a text and have another name in zooctl.
+// suggestZkCli suggests the zkCli.sh commands that start with text and have a different name in zooctl.
 func suggestZkCli(text string) []shell.Suggestion {
 	var all []shell.Suggestion
 	for _, zk := range zkcompat.ZkCli() {
@@ -178,14 +178,14 @@ func (z *childCache) completePath(cmd *cobra.Command, a *cli.App, dir, typed, st
 	locations := spec.Of(cmd).Takes(spec.Location)
 	for i, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) {
-			continue // it cannot be typed
+			continue // control characters cannot be typed
 		}
 		s := shell.Suggestion{Text: typed + name, Open: true}
 		if typed == "" {
 			s.Text = argument.Relative(name, locations)
 		}
 		s.Description, s.Parent, s.Ephemeral = about[i].text, about[i].parent, about[i].ephemeral
-		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // the name of a child may follow
+		s.Open = !about[i].isLeaf() || spec.Has(cmd, spec.NamesNewZnodes) // append no space if the user may continue with a child's name
 		if strings.HasSuffix(name, " ") {
 			s.Description = strings.TrimSuffix("ends with a space, "+s.Description, ", ")
 		}

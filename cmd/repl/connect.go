@@ -41,7 +41,7 @@ With an argument the shell switches as with 'use', also if no server answers the
 				a.Line.Target = nil
 			}
 			err = a.Do(cmd, func(context.Context, *ops.Conn) error { return nil })
-			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" { // that flag would last for one command
+			if _, hint := outcome.Of(err); errors.Is(err, ops.ErrNoServer) && hint.Flag == "servers" { // the default hint suggests --servers, which would apply to only one command
 				return &cli.Failure{Op: cli.CommandName(cmd), Err: err, Hint: connectElsewhere.With()}
 			}
 			return err

@@ -130,10 +130,10 @@ func runDemo(ctx context.Context, a *cli.App, s localcluster.Status, connectFlag
 	if len(s.Servers) == 1 {
 		servers = "1 server is"
 	}
-	// Not advice: a greeting.
+	// Not advice: this is a greeting, so the command in it is not a hint constant.
 	fmt.Fprintf(a.Err, "%s ready after %v at\n  %s\nIn another terminal: zooctl %s ls /\n%s",
 		servers, s.ReadyIn.Round(time.Millisecond), strings.Join(s.Servers, ","), connectFlag, suggestions)
-	// Not advice: a part of the greeting.
+	// Not advice: this line continues the greeting.
 	fmt.Fprintln(a.Err, "Tab completes, 'help' explains, 'exit' ends the demo and removes all of it.")
 	return runShell(ctx, a, "")
 }

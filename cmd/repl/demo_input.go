@@ -24,7 +24,7 @@ func runPiped(ctx context.Context, a *cli.App) int {
 // observedReader records whether any byte was read.
 type observedReader struct {
 	io.Reader
-	hasData atomic.Bool // the shell reads in a goroutine
+	hasData atomic.Bool // atomic because the shell reads stdin on another goroutine
 }
 
 func (r *observedReader) Read(p []byte) (int, error) {

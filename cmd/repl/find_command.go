@@ -45,11 +45,12 @@ func findCommand(root *cobra.Command, aliases map[string][]string, words []strin
 	return names, true
 }
 
-// subcommand returns the command that a word names below parent, or nil.
+// subcommand returns parent's subcommand with the name or alias word, or nil. At the top level it also
+// accepts zkCli.sh command names.
 func subcommand(parent *cobra.Command, word string) *cobra.Command {
 	path := []string{word}
 	if !parent.HasParent() {
-		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // as in "rm -r"
+		path = slices.DeleteFunc(zkcompat.NativeWords(word), func(w string) bool { return strings.HasPrefix(w, "-") }) // drop implied flags, such as the -r that deleteall adds to rm
 	}
 	for _, name := range path {
 		subs := parent.Commands()

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ephemeral is an ephemeral znode in JSON and YAML.
+// ephemeralRow is one row of getEphemerals output.
 type ephemeral struct {
 	Path string `json:"path"`
 }

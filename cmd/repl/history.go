@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// historyEntry is a line of the history in JSON and YAML.
+// historyEntry is one row of the history command's output.
 type historyEntry struct {
 	Number int    `json:"number"`
 	Line   string `json:"line"`

@@ -14,7 +14,7 @@ import (
 )
 
 func newRemoveWatches(a *cli.App) *cobra.Command {
-	var only [watches.Recursive + 1]bool // by kind
+	var only [watches.Recursive + 1]bool // the kinds selected by flags, indexed by watches.Kind
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "removewatches PATH",

@@ -51,7 +51,8 @@ A failure does not stop it, but Ctrl-C does. The status is that of the last run.
 	return cmd
 }
 
-// completeCommand completes a command of this shell that follows n arguments.
+// completeCommand returns the completion function for a built-in such as repeat or time, which takes n
+// arguments of its own followed by another command.
 func completeCommand(a *cli.App, n int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		if len(args) < n {

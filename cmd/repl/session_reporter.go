@@ -24,17 +24,17 @@ const (
 	maxListed = 10
 )
 
-// sessionReporter reports session events of a shell, above the input line. Sessions other than the one in the
-// prompt are reported only if they lose ephemeral znodes.
+// sessionReporter prints connection events, such as a lost quorum or an expired session, above the shell's
+// input line. For sessions other than the current one, it reports only the loss of ephemeral znodes.
 type sessionReporter struct {
 	out         io.Writer
-	label       string // begins each line
+	label       string // the prefix of each message
 	onReconnect func() // called when servers answer again
 	ctx         context.Context
 	cancel      context.CancelFunc
 
 	mu      sync.Mutex
-	ran     chan struct{} // closed when a line has run, which may have made ephemeral znodes
+	ran     chan struct{} // closed and replaced after each command, which may have created ephemeral znodes
 	current *ops.Conn     // the session that the prompt describes, or nil
 	wg      sync.WaitGroup
 }
@@ -75,20 +75,21 @@ func (n *sessionReporter) close() {
 	n.wg.Wait()
 }
 
-// opened follows a new session.
+// onSessionOpened starts monitoring a new session.
 func (n *sessionReporter) opened(a *cli.App, conn *ops.Conn) {
 	c, err := a.DialConfig(n.ctx, 0)
 	if err != nil {
 		return // unlikely: the session was just opened with these settings
 	}
-	if a.Line.Ensemble.Count() == 0 { // do not wait for the next prompt, since the command may run for long
+	if a.Line.Ensemble.Count() == 0 { // make it current now rather than at the next prompt, since the command may run for a long time
 		n.lineRan(conn)
 	}
 	ensemble := a.Line.Target.Label()
 	n.wg.Go(func() { n.follow(c, conn, ensemble) }) // exits when the session is lost or the reporter is closed
 }
 
-// follow reports a lost quorum, a reconnection, and the ephemeral znodes of an expired session.
+// monitor reports outages and reconnections of conn until the session ends. It keeps track of the session's
+// ephemeral znodes, so that it can list them if the session expires.
 func (n *sessionReporter) follow(c ops.Config, conn *ops.Conn, ensemble string) {
 	var ephemerals []string
 	reportedReason := "" // why no server is connected

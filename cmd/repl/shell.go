@@ -57,7 +57,7 @@ lines on stdin, it prints a newline after a value that lacks one, before the nex
 				return cli.UsageErrorf(cmd, "cannot start a shell inside a shell")
 			}
 			a.KeepEnsemble()
-			a.Line.Ensemble = cli.Ensemble{} // 'use' may choose another
+			a.Line.Ensemble = cli.Ensemble{} // clear the flags' selection, so that 'use' can switch ensembles
 			if cmd.Flags().Changed("command") {
 				status := awaitLastWatch(cmd.Context(), a, outerShell(a).Eval(cmd.Context(), text))
 				if a.Shell.Exited {
@@ -142,7 +142,7 @@ func lineShell(a *cli.App) *shell.Shell {
 			}
 			return run(ctx, line.Nested(this), words)
 		}
-		this.Out, this.Terminal, this.CanPrompt = out, false, false // the reader of the pipe may use the terminal
+		this.Out, this.Terminal, this.CanPrompt = out, false, false // do not prompt, because the program reading the pipe may be using the terminal
 		defer func() { line.Shell.MidLine = false }()               // the output was redirected
 		return run(ctx, line.Nested(this), words)
 	}

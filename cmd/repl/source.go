@@ -12,7 +12,8 @@ import (
 // maxSources is the maximum nesting depth of source commands.
 const maxSources = 20
 
-// maxSourceLine bounds the memory for a file without line ends. The shell has a lower limit of its own.
+// maxSourceLine limits memory use when reading a file that has no newlines. Package shell enforces a lower
+// line limit itself.
 const maxSourceLine = 32 << 20
 
 func newSource(a *cli.App) *cobra.Command {

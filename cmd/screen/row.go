@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/palette"
 )
 
-// Style is how a piece of text looks: parameters of the terminal's SGR sequence.
+// Style is a text style, written as the parameters of an ANSI SGR escape sequence, such as "1" for bold.
 type Style string
 
 const (
@@ -29,10 +29,10 @@ type Span struct {
 // Row is a line of the window.
 type Row []Span
 
-// Text is a row without a style.
+// Text returns a row of unstyled text.
 func Text(text string) Row { return Row{{Text: text}} }
 
-// Width is the number of columns that r takes.
+// Width returns the display width of r in columns.
 func (r Row) Width() int {
 	n := 0
 	for _, s := range r {

@@ -18,7 +18,7 @@ import (
 // Page is the content of a window. Its methods and the callbacks of [Window.Do] run one at a time, so a page
 // needs no locks. None of them may block.
 type Page interface {
-	// Key handles a key: "a", "enter", "ctrl+c", "pgdown".
+	// Key handles a key press. key is a name such as "a", "enter", "ctrl+c" or "pgdown".
 	Key(key string)
 	// Paste handles text that was pasted.
 	Paste(text string)
@@ -26,7 +26,7 @@ type Page interface {
 	Rows(width, height int) []Row
 }
 
-// Terminal is where a page is shown.
+// Terminal holds the streams and environment of the terminal that displays a page.
 type Terminal struct {
 	In      io.Reader
 	Out     io.Writer
@@ -55,7 +55,7 @@ type Panic struct {
 
 func (p *Panic) Error() string { return fmt.Sprint(p.Value) }
 
-// Stack is where the panic happened.
+// Stack returns the stack trace of the original panic.
 func (p *Panic) Stack() []byte { return p.stack }
 
 // Run displays the page returned by start until the page calls [Window.Close] or ctx is done. It then cancels
@@ -128,7 +128,8 @@ func (w *Window) Update(f func()) bool {
 	}
 }
 
-// Lend suspends the page and gives the terminal to f. Afterwards it redraws the page and calls then.
+// Lend suspends the page and runs f with exclusive use of the terminal, for example to open an editor. When f
+// returns, the page resumes and the callback then runs on the event loop.
 func (w *Window) Lend(f func(ctx context.Context), then func()) {
 	run := terminalTask(func() { w.callRecovering(func() { f(w.ctx) }) })
 	w.commands = append(w.commands, tea.Exec(run, func(error) tea.Msg { return callbackMsg(then) }))

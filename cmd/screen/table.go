@@ -17,7 +17,7 @@ type Column[T any] struct {
 // Table is a sortable, scrollable table. Columns that do not fit are omitted.
 type Table[T any] struct {
 	Columns []Column[T]
-	By      int // the column that orders the rows
+	By      int // the index of the sort column
 	Reverse bool
 	top     int // the first row in view
 	height  int
@@ -75,7 +75,7 @@ func (t *Table[T]) Rows(all []T, width, height int) []Row {
 	return rows
 }
 
-// row puts cells into their columns.
+// drawRow draws one row, calling cell for the content of each column that fits.
 func (t *Table[T]) row(width int, cell func(i int, c Column[T]) Span) Row {
 	var row Row
 	for i, c := range t.Columns {

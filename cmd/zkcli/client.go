@@ -31,7 +31,7 @@ type client struct {
 	cancel   context.CancelFunc // cancels the session's watches and goroutines
 	watches  map[string][]watch // by path
 
-	mu     sync.Mutex // guards out and events
+	mu     sync.Mutex // guards out and printsEvents
 	out    *bufio.Writer
 	events bool // whether events are printed
 	wg     sync.WaitGroup
@@ -80,7 +80,7 @@ func (c *client) runStdin(ctx context.Context) int {
 		limited.N = maxLine
 		line, err := in.ReadString('\n')
 		if ctx.Err() != nil {
-			return last // the caller reports it
+			return last // the caller reports the cancellation
 		}
 		if err != nil && limited.N == 0 {
 			c.a.Warn(fmt.Sprintf("a line on stdin has more than %d bytes", maxLine))
@@ -139,7 +139,7 @@ func (c *client) run(ctx context.Context, line []string) int {
 	return 0
 }
 
-// report shows why a command has failed.
+// report prints err and returns its exit code.
 func (c *client) report(err error) int {
 	if code, ok := errors.AsType[cli.Reported](err); ok {
 		return int(code)
@@ -151,7 +151,7 @@ func (c *client) report(err error) int {
 	return 1
 }
 
-// connect opens a session in place of the present one.
+// connect closes the current session, if any, and opens a new one with server.
 func (c *client) connect(ctx context.Context, server string) (err error) {
 	c.disconnect()
 	c.o.server = server

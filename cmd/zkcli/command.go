@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/exit"
 )
 
-// Commands returns the command that the scripts of 'server shim' run.
+// Commands returns the hidden zkcli command, which the scripts written by 'zooctl server shim' invoke.
 func Commands(a *cli.App) []*cobra.Command { return Catalog.Build(a) }
 
 // Catalog lists the commands of this package.

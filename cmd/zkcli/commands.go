@@ -41,7 +41,8 @@ func (known command) runWithSafeguards(ctx context.Context, c *client, line call
 	return c.a.WriteUnsaved(func() error { return known.run(ctx, c, line) })
 }
 
-// commands returns all commands. A variable would be an initialization cycle through redo.
+// commands returns all commands by name. It is a function because a package variable would create an
+// initialization cycle: redo looks up commands.
 func commands() map[string]command {
 	all := map[string]command{
 		"ls":                   {run: onPath(ls)},
@@ -112,7 +113,7 @@ func redo(ctx context.Context, c *client, line call) error {
 	if len(line.args) == 0 {
 		return nil
 	}
-	last := len(c.history) - 1 // this line
+	last := len(c.history) - 1 // the redo command itself
 	n, err := strconv.Atoi(line.args[0])
 	if err != nil || n < 0 || n >= last {
 		return failed("there is no line %s", line.args[0])

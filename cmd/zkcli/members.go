@@ -31,7 +31,8 @@ func config(ctx context.Context, c *client, line call) error {
 	return nil
 }
 
-// reconfig changes the members. Like the original, it leaves all checks to the servers.
+// reconfig changes the ensemble's membership. Like zkCli.sh, it leaves validation of the new membership to
+// the servers.
 func reconfig(ctx context.Context, c *client, line call) error {
 	version, err := strconv.ParseInt(cmp.Or(line.flags['v'], "-1"), 16, 64)
 	steps, members := line.has('a') || line.has('r'), line.flags['m']

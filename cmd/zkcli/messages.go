@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// messages have the prefixes that scripts search for in zkCli.sh's output.
+// errorPrefixes maps errors to the exact message prefixes that zkCli.sh prints, because scripts search for
+// them.
 var messages = []struct {
 	err  error
 	text string

@@ -26,7 +26,7 @@ const (
 // parseOptions parses the program's arguments. As in zkCli.sh, unknown single-dash flags are ignored.
 func parseOptions(args []string) (options, error) {
 	o := options{server: "localhost:2181", timeout: 30 * time.Second}
-	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka accepts it in any position
+	if i := slices.Index(args, kafkaFlag); i >= 0 && i+1 < len(args) { // Kafka's ZooKeeper shell accepts this flag in any position
 		o.properties = []string{args[i+1]}
 		args = slices.Concat(args[:i], args[i+2:])
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// limits are the limits of a quota, by the letters of their flags.
+// quotaFieldByFlag maps each flag letter of setquota and delquota to the quota field that it changes.
 var limits = map[byte]func(*ops.Quota) *int64{
 	'n': func(q *ops.Quota) *int64 { return &q.SoftZnodes },
 	'N': func(q *ops.Quota) *int64 { return &q.HardZnodes },
@@ -15,7 +15,8 @@ var limits = map[byte]func(*ops.Quota) *int64{
 	'B': func(q *ops.Quota) *int64 { return &q.HardBytes },
 }
 
-// quota returns the quota of exactly this znode.
+// quota returns the quota set on path itself. If there is none, it returns a quota without limits and found
+// is false.
 func (c *client) quota(ctx context.Context, path string) (q ops.Quota, found bool, err error) {
 	if err := checkPath(path); err != nil {
 		return q, false, err

@@ -87,7 +87,8 @@ func compareUTF16(x, y string) int {
 	return slices.Compare(utf16.Encode([]rune(x)), utf16.Encode([]rune(y)))
 }
 
-// read returns a value, and with watch a channel for its next change.
+// getData returns a znode's data and Stat. If watch is set, it also returns a channel that receives the next
+// change.
 func (c *client) read(ctx context.Context, path string, watch bool) ([]byte, ops.Stat, <-chan ops.Event, error) {
 	if watch {
 		return c.conn.GetW(ctx, path)

@@ -39,7 +39,7 @@ func (c *client) printOnEvent(path string, kind byte, events <-chan ops.Event) {
 	})
 }
 
-// watch registers a watch.
+// registerWatch records a watch so that removewatches can cancel it.
 func (c *client) watch(path string, kind byte) watch {
 	w := watch{kind: kind}
 	w.ctx, w.stop = context.WithCancel(c.session)
@@ -71,7 +71,7 @@ func addWatch(ctx context.Context, c *client, line call) error {
 	}
 	w := c.watch(path, kind)
 	c.wg.Go(func() {
-		defer func() { _ = conn.Close() }() // it has written nothing
+		defer func() { _ = conn.Close() }() // the error does not matter, since the session wrote nothing
 		defer w.stop()
 		for {
 			notices, _, err := tail.Take(w.ctx, 0)

@@ -28,7 +28,7 @@ func create(ctx context.Context, c *client, line call) error {
 		return failed("a znode is ephemeral, a container or has a TTL, and a container is not sequential")
 	case len(line.args) > 2:
 		if o.ACL = c.parseACL(line.args[2]); o.ACL == nil {
-			o.ACL = []wire.ACL{} // the server rejects an empty ACL
+			o.ACL = []wire.ACL{} // no entry was valid: send an empty ACL, which the server rejects
 		}
 	}
 	path, check := line.args[0], line.args[0]
@@ -56,7 +56,7 @@ func set(ctx context.Context, c *client, line call) error {
 	data := []byte(line.args[1])
 	if line.has('b') {
 		var err error
-		if data, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(line.args[1], "=")); err != nil { // Java needs no padding
+		if data, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(line.args[1], "=")); err != nil { // padding is optional, as in Java
 			return err
 		}
 	}

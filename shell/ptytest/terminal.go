@@ -30,7 +30,7 @@ const waitTimeout = 2 * time.Minute
 // maxShown is the maximum length of the output in a failure message, in bytes.
 const maxShown = 4000
 
-// Terminal is a pseudo-terminal with a program. Its methods fail the test after an error.
+// Terminal is a pseudo-terminal with a program running on it. Its methods fail the test on error.
 type Terminal struct {
 	Cmd *exec.Cmd
 
@@ -181,7 +181,7 @@ func (k *Terminal) Until(what string, ok func() bool) {
 	}
 }
 
-// Note saves the settings of the terminal for [Terminal.Ends].
+// Note saves the current terminal settings, so that [Terminal.Ends] can check that the program restored them.
 func (k *Terminal) Note() {
 	k.t.Helper()
 	var err error

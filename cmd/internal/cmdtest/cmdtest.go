@@ -59,7 +59,7 @@ func WriteFile(t *testing.T, file, text string) {
 	}
 }
 
-// FileExists is a condition for clustertest.Until.
+// FileExists returns a function that reports whether file exists, for use with clustertest.Until.
 func FileExists(file string) func() bool {
 	return func() bool {
 		_, err := os.Stat(file)
@@ -90,7 +90,7 @@ func Create(t *testing.T, conn *ops.Conn, paths ...string) {
 	}
 }
 
-// Hold acquires a lock.
+// AcquireLock acquires the lock at path, and fails the test on error.
 func Hold(t *testing.T, c *ops.Conn, path string) *recipes.Held {
 	t.Helper()
 	h, err := recipes.Acquire(t.Context(), c, path, recipes.LockOptions{})
@@ -108,7 +108,7 @@ func Release(t *testing.T, h *recipes.Held) {
 	}
 }
 
-// AwaitContenders waits until a lock has n holders and waiters.
+// AwaitContenders waits until the lock at path has n contenders, counting both holders and waiters.
 func AwaitContenders(t *testing.T, c *ops.Conn, path string, n int) {
 	t.Helper()
 	clustertest.Until(t, fmt.Sprintf("%d queue for %s", n, path), func() bool {

@@ -16,7 +16,7 @@ import (
 // Window is a zooctl process running on a pseudo-terminal.
 type Window struct {
 	*ptytest.Terminal
-	Home string // also its TMPDIR, where it must leave no temporary files
+	Home string // the process's HOME and TMPDIR, where it must leave no temporary files
 	t    *testing.T
 }
 

@@ -79,8 +79,9 @@ func (s *Screen) Hides(text string) {
 	s.Until("the end of "+text, func() bool { return !strings.Contains(s.Text(), text) })
 }
 
-// Golden waits until the screen equals the file testdata/NAME. Digits that vary between runs count as 9, and
-// masks may replace more. With ZOOCTL_UPDATE_SCREENS=yes it writes the file once the screen shows text.
+// Golden waits until the screen shows text, and then until it equals the golden file testdata/NAME. Before
+// the comparison, digits in timestamps, IDs and addresses are replaced with 9, and each of masks is applied.
+// With ZOOCTL_UPDATE_SCREENS=yes, Golden writes the file instead.
 func (s *Screen) Golden(name, text string, masks ...func(string) string) {
 	s.t.Helper()
 	s.Shows(text)

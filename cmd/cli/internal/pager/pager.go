@@ -27,7 +27,7 @@ func Command(getenv func(string) string) string {
 	if _, err := exec.LookPath(program); line == "cat" || (err != nil && !strings.ContainsAny(program, `='"$~`)) {
 		return ""
 	}
-	// zooctl writes UTF-8 in every locale.
+	// Tell less to expect UTF-8, which zooctl writes regardless of the locale.
 	return "LESS=${LESS--FX}' -RK' LESSCHARSET=${LESSCHARSET-utf-8}; export LESS LESSCHARSET; " + line
 }
 
@@ -36,7 +36,7 @@ type Screen struct {
 	Out, Err       io.Writer
 	Columns, Rows  int
 	Command        string                 // from [Command]; "" disables paging
-	SuspendSignals func() (resume func()) // leaves the signals to the pager
+	SuspendSignals func() (resume func()) // suspends zooctl's signal handling while the pager runs
 }
 
 // Show calls write with s.Out, or with a writer that starts the pager once the window is full.
@@ -46,7 +46,7 @@ func (s Screen) Show(ctx context.Context, write func(io.Writer) error) error {
 	}
 	p := &pager{Screen: s, ctx: ctx}
 	err := write(p)
-	if p.quit { // the user has left the pager
+	if p.quit { // the user quit the pager early, which is not an error
 		err = nil
 	}
 	return cmp.Or(err, p.close())
@@ -83,7 +83,7 @@ func (p *pager) Write(b []byte) (int, error) {
 
 var colourSequence = lazyregexp.New("\x1b\\[[0-9;]*m")
 
-// fits reports whether the window has room for the held output and the next prompt.
+// fits reports whether the window has room for the buffered output and the next prompt.
 func (p *pager) fits() bool {
 	rows := p.Rows
 	for line := range bytes.Lines(p.buffered.Bytes()) {
@@ -116,6 +116,6 @@ func (p *pager) close() error {
 		_, err := p.buffered.WriteTo(p.Out)
 		return err
 	}
-	_ = p.pipe.Close() // nothing is buffered
+	_ = p.pipe.Close() // signals EOF; pipe writes are unbuffered, so an error loses nothing
 	return <-p.exited
 }

@@ -6,4 +6,5 @@ import "io"
 
 const hasJobControl = false
 
+// IsForegroundJob always returns false, because zooctl supports no job control on this system.
 func IsForegroundJob(io.Writer) bool { return false }

@@ -138,7 +138,8 @@ func (r Reader) File(arg string) (string, error) {
 	return userdir.Expand(r.Getenv, arg), nil
 }
 
-// Source is [Reader.Location] for an argument that is a local file unless it names an ensemble.
+// Source normalizes a source argument, which is a local file unless it specifies an ensemble. It expands "~"
+// and, at the interactive prompt, removes a leading "@".
 func (r Reader) Source(arg string) string {
 	if r.AtPrompt {
 		arg = strings.TrimPrefix(arg, "@")

@@ -38,7 +38,8 @@ func (r Reader) DataDirectory(name string) string {
 	return userdir.Expand(r.Getenv, name)
 }
 
-// DiskHint explains a missing znode whose path was probably meant as a data directory.
+// DiskHint returns a hint for a missing znode whose path contains "disk:" and so was probably meant as a data
+// directory. For other paths it returns "".
 func DiskHint(path string) string {
 	_, rest, found := strings.Cut(path, "/"+diskPrefix)
 	if !found {

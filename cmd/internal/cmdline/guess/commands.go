@@ -26,7 +26,7 @@ const OperatorsNeedSpaces = "put spaces around |, && and ||, after ; and before 
 // maxPages limits the number of help pages in a hint.
 const maxPages = 3
 
-// Suggestion is the advice that accompanies a usage error.
+// Suggestion holds the hint and example that accompany a usage error.
 type Suggestion struct {
 	Hint    string
 	Example string // a command line from the help, or ""
@@ -39,8 +39,8 @@ func (s Suggestion) UsageError(cmd *cobra.Command, reason string) error {
 
 var hostAndPort = lazyregexp.New(`^[\w.-]+:\d+[\w.,:/-]*$`)
 
-// Command returns advice for a word that is not a subcommand of parent. It searches topics along with the
-// commands' help pages.
+// SuggestCommand returns a suggestion for a word that is not a subcommand of parent. It also searches the
+// commands' help pages and the given help topics.
 func Command(parent *cobra.Command, word string, topics ...Page) Suggestion {
 	if hint := zkcompat.Hint(strings.TrimSpace(fullName(parent)+" "+word), zkcompat.InShell(parent)); hint != "" {
 		return Suggestion{Hint: hint}
@@ -66,14 +66,14 @@ func subcommand(group *cobra.Command, word string) Suggestion {
 		return Suggestion{"to run a program, put -- between the path and the program;", Example(run, "")}
 	}
 	meant := knownAs(children(group), word)
-	if len(meant) == 0 && word != "help" { // the hint names the help page anyway
+	if len(meant) == 0 && word != "help" { // "help" needs no suggestion, because the caller's hint already points to the help
 		meant = Misspelled(group, word)
 	}
 	if len(meant) == 0 {
 		return Suggestion{Example: Example(group, "")}
 	}
 	s := didYouMean(group, meant)
-	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil { // as in 'lock try'
+	if flag := "--" + word; len(meant) == 1 && meant[0].LocalFlags().Lookup(word) != nil { // the word is a flag of the suggested command: 'lock try' means 'lock run --try'
 		s = Suggestion{"did you mean '" + meant[0].Name() + " " + flag + "'?", Example(meant[0], flag)}
 	}
 	return s
@@ -90,7 +90,7 @@ func topLevelCommand(root *cobra.Command, word string, topics []Page) Suggestion
 		matches = Search(slices.Concat(topics, Pages(root)), word)
 	}
 	var s Suggestion
-	if len(matches) == 0 || !matches[0].hasSubjectWord(word) { // "tls" is not a misspelling of "ls"
+	if len(matches) == 0 || !matches[0].hasSubjectWord(word) { // a word with its own help page is not a typo: "tls" does not mean "ls"
 		s = didYouMean(root, Misspelled(root, word))
 	}
 	var pages []string
@@ -123,7 +123,7 @@ func Misspelled(parent *cobra.Command, word string) []*cobra.Command {
 			}
 		}
 	}
-	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // all two-letter words are within edit distance 2
+	parent.SuggestionsMinimumDistance = min(len(word)/2, 2) // lower for short words, since any two-letter words are within edit distance 2
 	var near []*cobra.Command
 	for _, name := range slices.Compact(parent.SuggestionsFor(word)) {
 		c, _, _ := parent.Find([]string{name})

@@ -35,7 +35,7 @@ func Example(cmd *cobra.Command, message string) string {
 	return calls[max(0, slices.IndexFunc(calls, usesFlag))]
 }
 
-// exampleError is a usage error with the example of a [Suggestion].
+// exampleError attaches the example command line of a [Suggestion] to a usage error.
 type exampleError struct {
 	error
 

@@ -10,8 +10,9 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/cmdline/token"
 )
 
-// flagSynonyms lists other tools' names for zooctl's flags. A row applies to each command that has the flag
-// and lacks the synonym. The first such row wins.
+// flagSynonyms lists other tools' names for zooctl's flags. An accepted synonym works in place of the flag. A
+// suggested synonym is rejected with a "did you mean" hint. A row applies to each command that has the flag
+// and lacks the synonym, and the first such row wins.
 var flagSynonyms = []struct{ flag, accepted, suggested string }{
 	{"--permits", "--limit --max --count --size --slots --leases --max-leases --concurrency", "-j"},
 	{"--members", "--count --size --parties --participants", "--min --nodes"},
@@ -63,7 +64,8 @@ func FlagSynonym(cmd *cobra.Command, typed string) (flag string, accepted bool) 
 			continue
 		}
 		if slices.Contains(strings.Fields(row.accepted), typed) {
-			// A guess must not widen a change, as --recurse would for rm.
+			// For commands that change data or files, only suggest synonyms of their own flags. A wrong guess
+			// could make the command affect more than intended, as --recurse would for rm.
 			global := token.FlagsOf(cmd.Root())(row.flag) != nil
 			return row.flag, global || !spec.Has(cmd, spec.Gated|spec.ChangesFiles)
 		}
@@ -82,7 +84,7 @@ func replaceSynonyms(cmd *cobra.Command, words []string) []string {
 		if t := tokens[0]; t.Kind == token.Unknown {
 			if flag, accepted := FlagSynonym(cmd, t.Name); accepted {
 				rest[0] = flag + strings.TrimPrefix(t.Word, t.Name)
-				continue // read it again, since it may take the next word as its value
+				continue // tokenize the replacement again, since it may take the next word as its value
 			}
 		}
 		rest = next
@@ -90,7 +92,8 @@ func replaceSynonyms(cmd *cobra.Command, words []string) []string {
 	return words
 }
 
-// FlagOwner looks for a flag that cmd lacks among its subcommands and siblings.
+// SuggestFlagOwner is called for a flag that cmd does not have. It suggests the subcommands or sibling
+// commands that do have it, if any.
 func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	if !cmd.HasParent() {
 		return Suggestion{}
@@ -101,7 +104,7 @@ func FlagOwner(cmd *cobra.Command, typed string) Suggestion {
 	}
 	if cmd.Parent().HasParent() {
 		candidates = append(candidates, children(cmd.Parent()))
-	} else if strings.HasPrefix(typed, "--") { // top-level commands use the same letters for unrelated things
+	} else if strings.HasPrefix(typed, "--") { // long flags only: top-level commands use the same letters for unrelated things
 		candidates = append(candidates, slices.DeleteFunc(children(cmd.Parent()), func(c *cobra.Command) bool {
 			writes := spec.Of(c).Access == spec.AccessWrite
 			return c.GroupID != cmd.GroupID || writes != (spec.Of(cmd).Access == spec.AccessWrite)

@@ -26,7 +26,7 @@ func Read(root *cobra.Command, words []string) token.Line {
 			return implied
 		}
 	}
-	passesFlagsOn := cmd.DisableFlagParsing || spec.Has(cmd, spec.ShellOnly) // as in 'time ls -l'
+	passesFlagsOn := cmd.DisableFlagParsing || spec.Has(cmd, spec.ShellOnly) // the flags may belong to a wrapped command, as in 'time ls -l'
 	if passesFlagsOn || line.UnknownWord() == "" {
 		return line
 	}
@@ -55,7 +55,7 @@ func runsOnPaths(line token.Line) bool {
 		case t.Kind != token.Argument:
 		case strings.HasPrefix(t.Value, "/"):
 			hasPath = true
-		case i > 0 && line.Tokens[i-1].Kind == token.Unknown: // run will report the unknown flag
+		case i > 0 && line.Tokens[i-1].Kind == token.Unknown: // may be the value of an unknown flag, which the run command will report
 		default:
 			return false
 		}
@@ -74,7 +74,7 @@ func children(parent *cobra.Command) []*cobra.Command {
 	return slices.DeleteFunc(slices.Clone(parent.Commands()), func(c *cobra.Command) bool { return c.Hidden })
 }
 
-// descendants returns all listed commands below parent, level by level.
+// descendants returns all non-hidden commands below parent, in breadth-first order.
 func descendants(parent *cobra.Command) []*cobra.Command {
 	all := children(parent)
 	for i := 0; i < len(all); i++ {

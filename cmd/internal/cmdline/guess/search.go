@@ -24,7 +24,8 @@ func Pages(root *cobra.Command) []Page {
 	return pages
 }
 
-// The score of a search term depends on where a page has it. Each occurrence in the text counts 1.
+// Scores for a search term that appears in a page's keywords or title. Each occurrence in the body text
+// scores 1.
 const (
 	keywordScore = 1000
 	titleScore   = 100
@@ -76,8 +77,8 @@ func (p Page) score(terms []string) int {
 	return total
 }
 
-// hasSubjectWord reports whether the title or the keywords contain exactly word. A typo may equal a stem, as
-// "sett" does for "settings".
+// hasSubjectWord reports whether the title or the keywords contain exactly word. It does not compare stems,
+// because a typo may equal a stem: "sett" is a typo for "set" and the stem of "settings".
 func (p Page) hasSubjectWord(word string) bool {
 	return slices.Contains(append(splitWords(p.Title), p.Keywords...), strings.ToLower(word))
 }

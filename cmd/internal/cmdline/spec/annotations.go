@@ -118,7 +118,7 @@ func Has(cmd *cobra.Command, traits Trait) bool {
 	return false
 }
 
-// HasFormat reports whether cmd declares a value of --output.
+// HasFormat reports whether cmd declares format as an additional --output format.
 func HasFormat(cmd *cobra.Command, format string) bool {
 	return slices.Contains(strings.Fields(cmd.Annotations[formatsKey]), format)
 }

@@ -10,7 +10,7 @@ type Kind byte
 
 // Each value is the letter that encodes the kind in annotations.
 const (
-	Word     Kind = 'w' // anything else; ValidArgsFunction may complete it
+	Word     Kind = 'w' // plain text; the command's ValidArgsFunction may complete it
 	Znode    Kind = 'z'
 	Pattern  Kind = 'p' // a znode, or a pattern with "*"
 	File     Kind = 'f' // a local file or directory
@@ -21,19 +21,20 @@ const (
 // IsZnode reports whether k always names znodes.
 func (k Kind) IsZnode() bool { return k == Znode || k == Pattern }
 
-// Arg is an argument of a command. A [Kind] alone declares one that is given exactly once.
+// Arg declares a positional argument. A bare [Kind] is shorthand for a required argument that does not
+// repeat.
 type Arg struct {
 	Kind              Kind
 	Optional, Repeats bool
 }
 
-// Optional declares [ARG].
+// Optional declares an argument of kind k that may be omitted.
 func (k Kind) Optional() Arg { return Arg{Kind: k, Optional: true} }
 
-// OneOrMore declares ARG….
+// OneOrMore declares a required argument of kind k that may be repeated.
 func (k Kind) OneOrMore() Arg { return Arg{Kind: k, Repeats: true} }
 
-// ZeroOrMore declares [ARG…].
+// ZeroOrMore declares an optional argument of kind k that may be repeated.
 func (k Kind) ZeroOrMore() Arg { return Arg{Kind: k, Optional: true, Repeats: true} }
 
 func (k Kind) addTo(c *Command) { Arg{Kind: k}.addTo(c) }
@@ -64,7 +65,7 @@ func (c Command) ArgRange() (least, most int) {
 	return least, most
 }
 
-// Takes reports whether the command has an argument of a kind.
+// Takes reports whether the command has an argument of the given kind.
 func (c Command) Takes(kind Kind) bool {
 	return slices.ContainsFunc(c.Args, func(arg Arg) bool { return arg.Kind == kind })
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// The annotations of flags.
+// Keys of the pflag annotations that this package stores on flags.
 const (
 	kindKey    = "zooctl-kind"
 	writtenKey = "zooctl-written"

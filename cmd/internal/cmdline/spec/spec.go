@@ -18,7 +18,7 @@ type Command struct {
 	Access     Access
 	Args       []Arg
 	Traits     Trait
-	ExitCodes  []int    // in order
+	ExitCodes  []int    // in ascending order
 	Formats    []string // additional --output formats
 	IfEmpty    string   // message shown for an empty result
 	WriteFlags []string // for AccessMayWrite: if set, the command writes only with one of these flags
@@ -29,7 +29,7 @@ type Command struct {
 // Access states whether a command reads or writes znodes.
 type Access int
 
-// A group of commands has AccessNone.
+// Access levels. AccessNone is for a command that only groups subcommands.
 const (
 	AccessNone     Access = iota
 	AccessLocal           // opens no session
@@ -52,8 +52,8 @@ const (
 	AsksItself
 	// NeverProtected marks a command that may not run on a protected context, even with --yes.
 	NeverProtected
-	// OnlyHolds marks a command whose changes last only while it runs. It leaves no mark in the undo journal,
-	// so that 'lock run -- zooctl undo' works.
+	// TemporaryWritesOnly marks a command whose changes last only while it runs, such as holding a lock. It
+	// is not recorded in the undo journal, so that 'lock run -- zooctl undo' works.
 	OnlyHolds
 	// ChangesFiles marks a command that replaces or deletes local files.
 	ChangesFiles
@@ -121,7 +121,7 @@ func ExitsLikeAnyCommand() Option {
 		exit.NotNow, exit.NotAuthorized, exit.Lost)
 }
 
-// Formats adds values of --output.
+// Formats declares additional --output formats that the command supports.
 func Formats(formats ...string) Option {
 	return option(func(c *Command) { c.Formats = append(c.Formats, formats...) })
 }
@@ -146,13 +146,14 @@ func WritesWith(flags ...string) Option {
 	return option(func(c *Command) { c.WriteFlags = append(c.WriteFlags, flags...) })
 }
 
-// Parent declares a group of commands, which takes only [Topic] and [ImpliesRun].
+// Parent declares a command that only groups subcommands. The only valid options are [Topic] and
+// [ImpliesRun].
 func Parent(options ...Option) map[string]string { return declare(AccessNone, options) }
 
 // Local declares a command that opens no ZooKeeper session.
 func Local(options ...Option) map[string]string { return declare(AccessLocal, options) }
 
-// LocalCluster is [Local] with the exit codes of commands about local clusters.
+// LocalCluster is like [Local], but adds the exit codes of commands that manage local clusters.
 func LocalCluster(options ...Option) map[string]string {
 	return Local(append(options, Exits(exit.BadData, exit.NotFound, exit.Unavailable, exit.CannotCreate, exit.NotNow, exit.NotAuthorized))...)
 }

@@ -12,7 +12,7 @@ import (
 
 // Wait is the value of -w. Its zero value means that the flag is not given.
 type Wait struct {
-	Limit time.Duration // 0 is no limit, unless Once is true
+	Limit time.Duration // 0 means no limit if the flag is absent, and no waiting if it is given
 	Given bool
 }
 
@@ -31,12 +31,12 @@ func (w Wait) Context(ctx context.Context, reason error) context.Context {
 // WaitFlag registers -w on cmd. [WaitOf] returns its value.
 func WaitFlag(cmd *cobra.Command) { WaitVar(cmd, new(time.Duration)) }
 
-// WaitVar is [WaitFlag], and also stores the limit.
+// WaitVar is like [WaitFlag], but also stores the flag's value in limit.
 func WaitVar(cmd *cobra.Command, limit *time.Duration) {
 	cmd.Flags().VarP((*waitValue)(limit), "wait", "w", "`TIME`: exit with 75 after this long; 0 checks once")
 }
 
-// optionalWait marks the -w of a command that does not wait without it.
+// optionalWaitKey is the annotation on the -w flag of a command that waits only if -w is given.
 const optionalWait = "optional"
 
 // OptionalWaitVar is [WaitVar] for a command that waits only with -w.

@@ -17,6 +17,7 @@ type Line struct {
 	Command *cobra.Command
 	Tokens  []Token // all words except the command path
 
+	// reorderedWords is Words with the command path moved to the front.
 	namesFirst []string
 }
 
@@ -41,7 +42,7 @@ func Read(root *cobra.Command, words []string) Line {
 	return l
 }
 
-// FlagsOf returns the flags of cmd, with those that it inherits.
+// FlagsOf returns a lookup function for the flags of cmd, including inherited flags.
 func FlagsOf(cmd *cobra.Command) Flags {
 	return func(name string) *pflag.Flag {
 		flag := In(cmd.Flags())(name)
@@ -52,8 +53,8 @@ func FlagsOf(cmd *cobra.Command) Flags {
 	}
 }
 
-// CommandWord returns the index of the word in the position of parent's subcommand, or -1. The subcommand's
-// flags may precede it. Like cobra, CommandWord assumes that an unknown flag without an attached value
+// CommandWordIndex returns the index of the word that should name a subcommand of parent, or -1 if there is
+// none. Flags may precede that word. Like cobra, it assumes that an unknown flag without an attached value
 // consumes the next word.
 func CommandWord(parent *cobra.Command, words []string) int {
 	for flags, rest := FlagsOf(parent), words; len(rest) > 0; {
@@ -139,7 +140,7 @@ func isNegativeNumber(t Token) bool { return t.Kind == Unknown && IsNumber(t.Wor
 
 func (l Line) names() []string { return strings.Fields(l.Command.CommandPath())[1:] }
 
-// UnknownWord returns the first word with a flag that the command lacks, or "".
+// FirstUnknownFlag returns the first word that contains a flag the command does not have, or "".
 func (l Line) UnknownWord() string {
 	for _, t := range l.Tokens {
 		if t.Kind == Unknown && !(isNegativeNumber(t) && spec.Has(l.Command, spec.NegativeNumbers)) {

@@ -37,7 +37,8 @@ func (t Token) LacksValue() bool { return t.Kind == Flag && TakesValue(t.Declare
 // Is reports whether t is the flag with the given long name, typed in either long or short form.
 func (t Token) Is(name string) bool { return t.Kind == Flag && t.Declared.Name == name }
 
-// TakesValue reports whether a flag needs a value, which may be the next word. Others take one only after "=".
+// TakesValue reports whether flag requires a value, which may be the next word. Other flags, such as
+// booleans, accept a value only after "=".
 func TakesValue(flag *pflag.Flag) bool { return flag.NoOptDefVal == "" }
 
 // IsNumber reports whether a word is an integer.

@@ -18,7 +18,7 @@ var findTests = map[string]string{
 	"-mtime": "mtime", "-mmin": "mmin", "-size": "rounded-size",
 }
 
-// findConditions are our own flags that "!" can negate.
+// negatableFindFlags lists the flags of 'zooctl find' that "!" can negate.
 const findConditions = "--name --iname --path --regex --type --older --newer --mtime --mmin --size --children --owner --acl --empty --ephemeral --sequential"
 
 var (
@@ -26,8 +26,8 @@ var (
 	findActions = map[string][]string{"-print": nil, "-print0": {"--print0"}, "-ls": {"--long"}, "-delete": {"--delete"}, "-quit": {"--limit=1"}}
 )
 
-// FindWords returns the supported find(1) keywords that start with begin. It returns nil for a single letter,
-// which is treated as a zooctl shorthand.
+// FindKeywords returns the supported find(1) keywords that start with prefix, for completion. It returns nil
+// for a single letter, which is treated as a zooctl shorthand.
 func FindWords(begin string) []string {
 	if len(begin) <= len("-x") {
 		return nil
@@ -60,13 +60,14 @@ type findParser struct {
 	flags        token.Flags
 	rest         []string // the words that are not translated yet
 	out          []string
-	argv         []string // "--" and the command
+	argv         []string // "--" followed by the command to run for each match, or nil
 	negated      bool     // the next condition is negated
 	sawCondition bool     // a find(1) condition was seen, so no more paths may follow
-	action       string   // the action of find(1) that has been seen
+	action       string   // the action seen so far, such as -print or -delete, or ""
 }
 
-// translateFind translates a conjunction of conditions, and one action at its end.
+// translateFind translates a find(1) expression into zooctl's flags. It supports conditions that must all
+// hold, followed by at most one action.
 func translateFind(flags token.Flags, typed []string) ([]string, error) {
 	l := findParser{flags: flags, rest: typed}
 	for len(l.rest) > 0 {
@@ -116,7 +117,7 @@ func (l *findParser) translateNext() error {
 		return l.addAction(text)
 	case text == "--" && l.argv == nil:
 		l.argv, l.rest = append([]string{text}, l.rest...), nil
-	case l.sawCondition && !strings.HasPrefix(text, "-"): // the shell may have replaced a pattern by several names
+	case l.sawCondition && !strings.HasPrefix(text, "-"): // probably an unquoted glob that the shell expanded to several names
 		return &UnsupportedError{"paths go before the conditions, and " + text + " comes after one", "quote a pattern, as in -name 'keep*'"}
 	default:
 		l.passThrough(text)
@@ -138,7 +139,8 @@ func (l *findParser) tokensOf(text string) (tokens []token.Token) {
 	return tokens
 }
 
-// addCondition adds our flag for a condition. --not takes a condition without its dashes.
+// addCondition emits flag, the zooctl equivalent of the condition typed. A negated condition is wrapped in
+// --not, so "! -name x" becomes "--not=name=x".
 func (l *findParser) addCondition(typed, flag string) error {
 	if l.action != "" {
 		return &UnsupportedError{typed + " comes after " + l.action + ", which it would not restrict", "put all conditions before " + l.action}

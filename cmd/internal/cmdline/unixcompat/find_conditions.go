@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// Type implements -type. A znode with children counts as a directory, and any other as a file.
+// FilterByType adds find(1)'s -type test to f. A znode with children counts as a directory, and any other as
+// a file.
 func Type(f *find.Filter, letter string) error {
 	switch letter {
 	case "d":
@@ -21,10 +22,10 @@ func Type(f *find.Filter, letter string) error {
 	return fmt.Errorf("want d for a znode with children or f for one without, got %q", letter)
 }
 
-// Empty implements -empty.
+// FilterEmpty adds find(1)'s -empty test to f. It matches znodes with no children and no data.
 func Empty(f *find.Filter) { _, _ = f.Children("=0"), f.Size("=0") } // these constants always parse
 
-// Mtime implements -mtime, which rounds the age down to days.
+// FilterByMtime adds find(1)'s -mtime test to f. The age is rounded down to whole days.
 func Mtime(f *find.Filter, text string) error {
 	sign, days, err := parseCount(text)
 	if sign != "-" {
@@ -36,7 +37,7 @@ func Mtime(f *find.Filter, text string) error {
 	return err
 }
 
-// Mmin implements -mmin, which rounds the age up to minutes if there is no sign.
+// FilterByMmin adds find(1)'s -mmin test to f. If text has no sign, the age is rounded up to whole minutes.
 func Mmin(f *find.Filter, text string) error {
 	sign, minutes, err := parseCount(text)
 	if sign != "-" {
@@ -54,7 +55,7 @@ func minutesAgo(n int64) time.Time {
 
 var sizeUnits = map[string]int64{"c": 1, "w": 2, "b": 512, "": 512, "k": 1 << 10, "M": 1 << 20, "G": 1 << 30}
 
-// Size implements -size, which rounds the size up to its unit.
+// FilterBySize adds find(1)'s -size test to f. The size is rounded up to the unit in text.
 func Size(f *find.Filter, text string) error {
 	number := strings.TrimRight(text, "cwbkMG")
 	unit, known := sizeUnits[text[len(number):]]
@@ -70,7 +71,7 @@ func Size(f *find.Filter, text string) error {
 	return cmp.Or(f.Size(fmt.Sprint(">", (n-1)*unit)), f.Size(fmt.Sprint("<=", n*unit)))
 }
 
-// parseCount reads +N for more than N, -N for less, and N for exactly that.
+// parseCount parses a numeric argument of find(1): +N means more than N, -N less than N, and N exactly N.
 func parseCount(text string) (sign string, n int64, err error) {
 	digits := strings.TrimLeft(text, "+-")
 	sign = text[:len(text)-len(digits)]

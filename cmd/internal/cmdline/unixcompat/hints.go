@@ -2,6 +2,7 @@ package unixcompat
 
 import "github.com/zooctl/zooctl/internal/text/hints"
 
+// Hints that suggest an alternative to an unsupported flag of a Unix tool.
 const (
 	useOwnTool       hints.Hint = "`zooctl cp PATH @DIR/` makes files of a subtree, for the system's own tools"
 	grepWithContext  hints.Hint = "for the lines around a match: `zooctl get PATH | grep -C N RE`"

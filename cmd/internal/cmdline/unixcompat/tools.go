@@ -11,6 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
+// tools returns the translation rules for each Unix tool, by name. find has its own parser in find.go.
 var tools = sync.OnceValue(func() map[string]*tool {
 	return map[string]*tool{
 		"grep": {
@@ -163,6 +164,7 @@ func finishTree(tokens []token.Token) ([]token.Token, error) {
 	return tokens, nil
 }
 
+// finishRm rejects -v without a number, because zooctl's -v means version, not verbose.
 func finishRm(tokens []token.Token) ([]token.Token, error) {
 	for _, w := range tokens {
 		if _, err := strconv.ParseInt(w.Value, 0, 64); w.Name == "-v" && err != nil {

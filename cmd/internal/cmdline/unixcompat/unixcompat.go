@@ -21,8 +21,8 @@ func (r *UnsupportedError) Error() string { return r.Reason }
 type tool struct {
 	equivalents map[string]string // the zooctl flag, or "" to drop it; a trailing "=" means that it takes a value
 	hints       map[string]hints.Hint
-	others      string     // the tool's remaining, unsupported shorthands
-	hint        hints.Hint // the hint for others
+	others      string     // the letters of the tool's other short flags, which zooctl does not support
+	hint        hints.Hint // the hint for unsupportedLetters
 
 	finish func([]token.Token) ([]token.Token, error) // optional post-processing
 }
@@ -41,6 +41,7 @@ func Translate(name string, flags token.Flags, typed []string) ([]string, error)
 	return token.Join(tokens), err
 }
 
+// lookUp finds flag in a table whose keys are space-separated lists of flags.
 func lookUp[Text ~string](table map[string]Text, flag string) (Text, bool) {
 	for names, text := range table {
 		if strings.Contains(" "+names+" ", " "+flag+" ") {

@@ -2,8 +2,8 @@ package zkcompat
 
 import "github.com/zooctl/zooctl/internal/text/hints"
 
-// These hints show a command's syntax. They apply to lines that zooctl could not parse, so they take no
-// parameters.
+// Hints that point users of other tools to the equivalent zooctl command. They apply to lines that zooctl
+// could not parse, so they show placeholders such as PATH instead of the user's arguments.
 const (
 	tryOnce             hints.Hint = "--try gives up at once if the lock is held"
 	exclusiveAnyway     hints.Hint = "leave it out: a lock is exclusive unless --shared is given"

@@ -38,7 +38,7 @@ var hintsByWord = map[string]hints.Hint{
 	"set …":     setIfVersion,
 	"create …":  "a value with spaces takes quotes; --acl takes the ACL",
 
-	// similar commands of zooctl
+	// flags and subcommands that similar zooctl commands have
 	"--json":          "'-o json' prints JSON",
 	"set -p":          "--create makes the znode if there is none",
 	"watch -n":        "--initial prints the present state first, and --count N ends after N changes",
@@ -104,7 +104,8 @@ var hintsByWord = map[string]hints.Hint{
 // shellHints overrides hintsByWord in the shell, which has additional commands.
 var shellHints = map[string]hints.Hint{"add_auth": addIdentity, "loop": repeatCommand}
 
-// Hint returns the hint for an unknown command, or for a command and its unknown flag.
+// Hint returns a hint for word, or "" if there is none. word is an unknown command, or a command followed by
+// an unknown flag, such as "get -w".
 func Hint(word string, inShell bool) string {
 	name, letter, isFlag := strings.Cut(word, " -")
 	zk := zkCliNamed(name)
@@ -119,13 +120,13 @@ func Hint(word string, inShell bool) string {
 	}
 	switch {
 	case zk.Form != "" && !isFlag:
-		return "it is a command of zkCli.sh; here it stands for 'zooctl " + zk.Form + "'" // not advice: the table has the form
+		return "it is a command of zkCli.sh; here it stands for 'zooctl " + zk.Form + "'" // not advice: the command comes from the ZkCli table, so it cannot be a hint constant
 	case !inShell && ((zk.ShellOnly && !isFlag) || (len(letter) == 1 && strings.Contains(zk.ShellFlags, letter))):
 		return openShell.With()
 	}
 	for _, meant := range ZkCli() {
 		if meant.Form != "" && strings.EqualFold(meant.Name, word) {
-			return "did you mean '" + meant.Name + "'?" // not advice: the table has the name
+			return "did you mean '" + meant.Name + "'?" // not advice: the name comes from the ZkCli table, so it cannot be a hint constant
 		}
 	}
 	if _, flag, ok := strings.Cut(word, " --"); ok {

@@ -108,12 +108,12 @@ func (zk ZkCliCommand) translate(flags token.Flags, words []string) []string {
 		t := rest[0]
 		switch replace := zk.replacement[t.Name]; {
 		case t.Kind == token.Argument && len(rest) > 1 && zk.drops(t.Value):
-			rest = rest[1:] // also after "--": 'deleteall -- /a -b 5' must not delete /5
+			rest = rest[1:] // drop the flag and its value even after "--": 'deleteall -- /a -b 5' must not delete /5
 			continue
 		case t.Kind == token.Argument:
 			args = append(args, len(line))
 		case replace == nil:
-		case t.Word != t.Name || !t.HasValue: // such as -batch, which is not -b with the value "atch"
+		case t.Word != t.Name || !t.HasValue: // the value must be a separate word: -batch is not -b with the value "atch"
 			t.Kind = token.Unknown
 		default:
 			if t = (token.Token{Kind: token.Flag, Name: replace(t.Value)}); t.Name == "" {

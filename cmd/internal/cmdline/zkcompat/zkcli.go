@@ -20,11 +20,11 @@ type ZkCliCommand struct {
 	Old     bool // no longer present in 3.9
 
 	Form        string                          // the zooctl equivalent to display, if the name differs
-	Remark      string                          // for the manual
+	Remark      string                          // a note for the table in docs/zkcli.md
 	ShellOnly   bool                            // operates on the shell's session
 	ShellFlags  string                          // short flags accepted only in the shell
 	native      string                          // the zooctl command to run if the name differs, such as "rm -r"
-	withWords   string                          // replaces native if one of Words is given
+	withWords   string                          // replaces nativeCommand if one of the flags in Words is given
 	persistent  bool                            // leaves a persistent watch in the background
 	replacement map[string]func(string) string  // translates value flags that zooctl lacks; returning "" drops the flag
 	maxArgs     int                             // the maximum number of arguments in zooctl
@@ -85,7 +85,7 @@ var ZkCli = sync.OnceValue(func() []ZkCliCommand {
 	}
 })
 
-// zkCliNamed returns the command with a name, or the zero value.
+// lookupZkCli returns the zkCli.sh command with the given name, or the zero value.
 func zkCliNamed(name string) ZkCliCommand {
 	all := ZkCli()
 	if i := slices.IndexFunc(all, func(zk ZkCliCommand) bool { return zk.Name == name }); i >= 0 {
@@ -98,7 +98,7 @@ func zkCliNamed(name string) ZkCliCommand {
 // shell.
 func SetsPersistentWatch(word string) bool { return zkCliNamed(word).persistent }
 
-// dropped removes a flag whose value zooctl chooses itself.
+// dropFlag is the translation for a flag that zooctl does not need, such as deleteall's batch size.
 func dropped(string) string { return "" }
 
 // asTTL translates a value in milliseconds to --ttl.
@@ -117,7 +117,8 @@ func asMode(value string) string {
 // asVersion translates the positional version argument of old zkCli.sh releases to --version.
 func asVersion(arg string) (string, bool) { return "--version=" + arg, token.IsNumber(arg) }
 
-// aclList matches a list of ACL entries, but not a word of an unquoted value.
+// aclListPattern matches a list of ACL entries. It distinguishes create's ACL argument from the second word
+// of an unquoted value.
 var aclList = lazyregexp.New(`^[a-z0-9]+:[^ ]*:[cdrwa]+$`)
 
 func asACL(arg string) (string, bool) { return "--acl=" + arg, aclList().MatchString(arg) }

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// cooldownFactor is the pause after a read as a multiple of the read's duration. A znode with many
-// children that change constantly thus takes a tenth of a server's time at most.
+// cooldownFactor is the pause after a read, as a multiple of the read's duration. Rereading a large,
+// constantly changing child list therefore takes at most a tenth of a server's time.
 const cooldownFactor = 9
 
 // List holds the children of a znode at one moment.

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Compare puts node-2 before node-10: it compares runs of digits as numbers of any length, and all else as bytes.
+// Compare compares names in natural order, so that node-2 sorts before node-10. Runs of digits are compared
+// as numbers of any length, and everything else byte by byte.
 func Compare(x, y string) int {
 	tie := strings.Compare(x, y)
 	for x != "" && y != "" {

@@ -8,13 +8,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Visible removes the placeholder znode from a list of child names.
+// Visible removes the placeholder from a list of child names, in place. The placeholder is an internal child
+// znode that recipes create and listings hide.
 func Visible(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == recipelayout.Placeholder })
 }
 
-// MaxWalked is the maximum number of znodes that a command reads to exclude placeholders from a count.
-// Monitoring scripts count large subtrees every few seconds and rely on that being cheap.
+// MaxScannedZnodes is the maximum number of znodes that a command scans in order to exclude placeholders from
+// a count. Monitoring scripts count large subtrees every few seconds and rely on that being cheap.
 const MaxWalked = 1000
 
 // Counter is like [ops.Conn.Count] but excludes placeholder znodes.

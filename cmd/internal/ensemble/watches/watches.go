@@ -57,7 +57,7 @@ type Set struct {
 	// code. It is nil if the last command started none.
 	AwaitLast func(context.Context) int
 
-	mu  sync.Mutex // guards all; a watch removes itself when it finishes
+	mu  sync.Mutex // guards byKey; a watch removes itself when it finishes
 	all map[Key][]*watch
 }
 
@@ -187,7 +187,7 @@ func arm(ctx context.Context, conn *ops.Conn, k Key) (stat ops.Stat, events <-ch
 	return stat, events, err
 }
 
-// change is an event in JSON and YAML.
+// eventJSON is the JSON and YAML form of a watch event.
 type change struct {
 	Event string `json:"event"`
 	Path  string `json:"path"`

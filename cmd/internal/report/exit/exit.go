@@ -1,26 +1,26 @@
 // Package exit defines zooctl's exit codes. Codes 64 to 77 follow sysexits.h.
 package exit
 
-// [Meanings] explains these codes.
+// Exit codes. [Meanings] has the descriptions shown in help.
 const (
 	OK             = 0
-	No             = 1
+	No             = 1 // a negative answer, such as no match
 	Usage          = 64
 	BadData        = 65
 	NotFound       = 66
 	Unavailable    = 69
 	Internal       = 70
 	CannotCreate   = 73
-	OutcomeUnknown = 74
-	NotNow         = 75
+	OutcomeUnknown = 74 // a write got no reply and may have been applied
+	NotNow         = 75 // a temporary failure: busy, empty or timed out
 	NotAuthorized  = 77
-	Lost           = 79
-	CannotRun      = 126
-	NoProgram      = 127
+	Lost           = 79  // the session, lease or znode was lost while the command ran
+	CannotRun      = 126 // the child command cannot be executed
+	NoProgram      = 127 // the child command was not found
 	Signal         = 128 // plus the number of the signal
 )
 
-// Meanings says what each exit code means, for the whole program.
+// Meanings lists every exit code with its description.
 var Meanings = []struct {
 	Code    int
 	Meaning string

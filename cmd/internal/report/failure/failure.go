@@ -16,7 +16,7 @@ type Failure struct {
 	Op, Path string
 	Err      error
 	Hint     string // overrides the default hint from package outcome
-	HintFlag string // the flag that Hint suggests, if not its first word; Hint is omitted if that flag is unavailable or already set
+	HintFlag string // the flag that Hint suggests, unless Hint starts with it; Hint is omitted if that flag is unavailable or already set
 }
 
 func (f *Failure) Error() string { return Label(f.Op, f.Path) + f.Err.Error() }
@@ -30,7 +30,7 @@ type UsageError struct {
 
 func (e *UsageError) Error() string { return e.Reason }
 
-// HelpHint points to the help of a command, such as "lock run".
+// HelpHint returns a hint that points to the help page of command, such as "lock run".
 func HelpHint(command string) string { return readHelp.With(strings.Fields(command)) }
 
 var (
@@ -40,7 +40,7 @@ var (
 	ErrInput = errors.New("bad input")
 	// ErrTimedOut means that --timeout has expired.
 	ErrTimedOut = errors.New("timed out")
-	// ErrNotConfirmed means that the user has not said yes.
+	// ErrNotConfirmed means that the user did not confirm the operation.
 	ErrNotConfirmed = errors.New("not confirmed")
 	// ErrExpired means that a session that held ephemeral znodes has expired.
 	ErrExpired = errors.New("the session is lost")
@@ -48,7 +48,7 @@ var (
 	ErrNoJob = errors.New("no such job")
 )
 
-// Label returns the beginning of a message: the operation and its path.
+// Label returns the "OP PATH: " prefix of an error message, or "" if both are empty.
 func Label(op, path string) string {
 	label := strings.TrimSpace(op + " " + path)
 	if label == "" {

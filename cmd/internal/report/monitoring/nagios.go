@@ -1,4 +1,4 @@
-// Package monitoring writes the formats of Nagios and Prometheus.
+// Package monitoring writes Nagios plugin output and Prometheus metrics.
 package monitoring
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// The values of --output.
+// The --output formats that this package implements.
 const (
 	FormatPrometheus = "prometheus"
 	FormatNagios     = "nagios"
@@ -39,15 +39,17 @@ func Nagios(out io.Writer, code int, text, perfData string) error {
 	return failure.Exit(code)
 }
 
-// Unknown reports that the check itself has failed.
+// WriteNagiosUnknown prints an UNKNOWN status line, which means that the check itself failed.
 func Unknown(out io.Writer, reason string) error { return Nagios(out, CodeUnknown, reason, "") }
 
-// Plain removes line breaks, control characters and "|", which starts the performance data of a plugin.
+// SanitizeNagiosText makes text safe for a status line. It replaces line breaks, control characters and "|",
+// which would start the performance data.
 func Plain(text string) string {
 	return render.Escape(strings.NewReplacer("|", "/", "\n", " ", "\r", " ").Replace(text))
 }
 
-// Label turns text into a label for performance data. Some readers refuse labels with spaces or quotes.
+// PerfDataLabel converts text to a label for Nagios performance data. Some parsers reject labels that contain
+// spaces or quotes.
 func Label(text string) string {
 	return strings.NewReplacer(" ", "_", "=", "_", "'", "_").Replace(Plain(text))
 }

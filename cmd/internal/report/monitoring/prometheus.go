@@ -10,15 +10,16 @@ import (
 // labelValue escapes the three characters that are special in a label.
 var labelValue = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
-// Metrics builds text in the format of Prometheus. Every name gets the prefix "zooctl_".
+// Metrics builds output in the Prometheus text exposition format. Every metric name gets the prefix
+// "zooctl_".
 type Metrics struct{ strings.Builder }
 
-// Head starts a metric of a kind, "gauge" or "counter".
+// WriteHeader writes the HELP and TYPE lines of a metric. kind is "gauge" or "counter".
 func (m *Metrics) Head(name, kind, help string) {
 	fmt.Fprintf(m, "# HELP zooctl_%s %s\n# TYPE zooctl_%s %s\n", name, help, name, kind)
 }
 
-// Row adds a sample. labels are pairs of a name and any text.
+// WriteSample writes one sample. labels holds alternating label names and values; the values are escaped.
 func (m *Metrics) Row(name string, value float64, labels ...string) {
 	var pairs []string
 	for pair := range slices.Chunk(labels, 2) {

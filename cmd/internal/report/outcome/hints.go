@@ -2,6 +2,8 @@ package outcome
 
 import "github.com/zooctl/zooctl/internal/text/hints"
 
+// Hint templates for the errors in outcome.go. A parameter in braces is replaced with the path or name that
+// failed.
 const (
 	removeTree        hints.Hint = "`zooctl tree {path}` shows them; `zooctl rm -r {path}` removes the znode with everything below it"
 	setValue          hints.Hint = "`zooctl get {path}` shows its value, and `zooctl set {path} VALUE` replaces it"

@@ -148,14 +148,14 @@ var outcomes = []struct {
 	{exec.ErrNotFound, exit.NoProgram, Hint{}},
 }
 
-// Hint says what to do about an error.
+// Hint describes the next step to suggest to the user after an error.
 type Hint struct {
 	Text    string
 	Advice  hints.Hint // a template used instead of Text; its parameter, if any, is the failed path
-	InShell hints.Hint // used instead of Text for the current ensemble of zooctl's shell
-	Flag    string     // the flag that the hint suggests, if it suggests nothing else
+	InShell hints.Hint // replaces Text inside zooctl's shell, unless flags select another ensemble
+	Flag    string     // the only flag that the hint suggests; the hint is omitted if that flag is unavailable or already set
 
-	Only spec.Trait // required command traits; recipes hit the same errors on internal znodes, where the hint would mislead
+	Only spec.Trait // show the hint only for commands with these traits; it would mislead for a recipe's internal znodes
 }
 
 // For returns the hint text for a command with the given traits that failed at path. path is "" if unknown.
@@ -209,8 +209,8 @@ func kerberosCode(err *kerberos.Error) int {
 	return exit.NotAuthorized
 }
 
-// severity orders the exit codes of a command that has failed for some znodes and succeeded for
-// others, the worst first. Codes that are not listed come last.
+// codesBySeverity lists exit codes from most to least severe. It selects the exit code of a command that
+// failed in different ways on several znodes. Unlisted codes are the least severe.
 var severity = []int{exit.OutcomeUnknown, exit.Lost, exit.NotAuthorized, exit.Unavailable, exit.BadData, exit.NotFound}
 
 // Worst combines the exit codes of a command's steps into the most severe one. It returns 0 if codes is

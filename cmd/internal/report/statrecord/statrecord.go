@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Fields are the parts of a Stat in the order of ZooKeeper's own tools.
+// Fields lists the fields of a Stat, in the order in which ZooKeeper's own tools print them.
 var Fields = []struct {
 	Name string
 	Cell func(*ops.Stat) any
@@ -26,7 +26,7 @@ var Fields = []struct {
 	{"numChildren", func(s *ops.Stat) any { return s.NumChildren }},
 }
 
-// Owner returns the session that an ephemeral znode belongs to, or "-".
+// Owner returns the hexadecimal ID of the session that owns an ephemeral znode, or "-" for other znodes.
 func Owner(s *ops.Stat) string {
 	if s.EphemeralOwner == 0 {
 		return "-"
@@ -34,7 +34,7 @@ func Owner(s *ops.Stat) string {
 	return fmt.Sprintf("0x%x", uint64(s.EphemeralOwner))
 }
 
-// Of returns the view of one Stat.
+// Of returns a printable record with a znode's path and Stat.
 func Of(path string, s ops.Stat) render.Record {
 	fields := []render.Field{{Name: "path", Value: path}}
 	for _, f := range Fields {

@@ -18,7 +18,7 @@ import (
 const startWorker hints.Hint = "waiting until `zooctl pool worker {pool} -- COMMAND` starts one"
 
 const (
-	firstDelay = time.Second // a short wait needs no reason
+	firstDelay = time.Second // shorter waits are not explained
 	interval   = 3 * time.Second
 )
 
@@ -81,7 +81,7 @@ func PermitHolders(conn *ops.Conn, semaphore string) Reason {
 	}
 }
 
-// listNames quotes up to limit names, and counts the rest.
+// listNames returns up to limit quoted names, followed by "and N more" if any were omitted.
 func listNames(names []string, limit int) string {
 	var listed []string
 	for _, name := range names[:min(len(names), limit)] {
