@@ -78,7 +78,7 @@ func (h *history) disableSaving(err error) {
 
 // errNotOwned means that the history file is a device or pipe, or that it or a link to it belongs to another
 // user. Without this check, a symbolic link could make a shell running as root overwrite any file.
-var errNotOwned = errors.New("not a regular file of this user")
+var errNotOwned = errors.New("not a regular file owned by the current user")
 
 // resolve follows symbolic links, for example into a dotfiles directory. Every link must belong to the
 // current user.

@@ -120,7 +120,7 @@ func (l *lexer) readHereDocs(i int) int {
 				break
 			}
 			if !more {
-				t.err = &SyntaxError{Column: t.from + 1, Reason: "the line " + t.text + " is missing", more: end}
+				t.err = &SyntaxError{Column: t.from + 1, Reason: "the here-document's closing line " + t.text + " is missing", more: end}
 				return len(l.line)
 			}
 			i += len(line) + 1

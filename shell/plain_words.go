@@ -38,7 +38,7 @@ func plainWords(line string) ([]string, error) {
 	l := lexer{line: line, dialect: native}
 	for _, t := range l.tokens() {
 		if t.operator || t.hereDoc {
-			return nil, &SyntaxError{Column: t.from + 1, Reason: "operators do not work here", fix: quote(line[t.from:t.to])}
+			return nil, &SyntaxError{Column: t.from + 1, Reason: "shell operators are not supported in this input", fix: quote(line[t.from:t.to])}
 		}
 		if t.err != nil {
 			return nil, t.err

@@ -15,7 +15,7 @@ func (p *page) run(words ...string) { p.runIn("/", words...) }
 // runIn is like run, but resolves relative paths against dir.
 func (p *page) runIn(dir string, words ...string) {
 	if p.running != "" {
-		p.addMessage("one command at a time")
+		p.addMessage("wait for the running command to finish")
 		return
 	}
 	p.running, p.warned = strings.Join(words, " "), false

@@ -88,7 +88,7 @@ func (p *page) Key(key string) {
 func (p *page) quit() {
 	if p.running != "" && !p.warned {
 		p.warned = true
-		p.addMessage("q again stops what is under way")
+		p.addMessage("a command is still running; press q again to cancel it and quit")
 		return
 	}
 	p.window.Close()
@@ -100,7 +100,7 @@ const maxClipboardBytes = 70_000
 func (p *page) yank() {
 	switch {
 	case p.value.path != p.selected || p.value.err != nil:
-		p.addMessage("the value is not read")
+		p.addMessage("cannot copy the value: it has not been loaded")
 	case len(p.value.data) > maxClipboardBytes:
 		p.addMessage("the value is too long for the clipboard: " + render.Size(len(p.value.data)).Text(true))
 	default:

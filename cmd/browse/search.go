@@ -140,7 +140,7 @@ func inTreeOrder(x, y string) int {
 	return len(x) - len(y)
 }
 
-const noSearch = "there is no match to go to: / searches"
+const noSearch = "no search matches; press / to search"
 
 // selectNextMatch moves the selection by n matches, wrapping around.
 func (p *page) selectNextMatch(n int) {

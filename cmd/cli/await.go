@@ -94,6 +94,6 @@ func (a *App) StartGuard(conn *ops.Conn) {
 		return
 	}
 	if err := runner.Guard(conn); err != nil && !errors.Is(err, runner.ErrUnsupported) {
-		a.Notice(fmt.Sprintf("no watchdog: if zooctl is killed, its place is kept until the session expires: %v", err))
+		a.Notice(fmt.Sprintf("no watchdog: if zooctl is killed, its ephemeral znodes remain until the session expires: %v", err))
 	}
 }

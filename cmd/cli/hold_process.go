@@ -38,10 +38,10 @@ func (a *App) InBackground(cmd *cobra.Command, h HoldFor, args []string, keep fu
 		return UsageErrorf(cmd, "--pid is required; use --pid $$ to hold until the script exits")
 	}
 	if !hold.Lives(h.PID) {
-		return UsageErrorf(cmd, "--pid: there is no process %d; --pid $$ is the script itself", h.PID)
+		return UsageErrorf(cmd, "--pid: there is no process %d; use --pid $$ for the calling script", h.PID)
 	}
 	if h.PID == os.Getpid() {
-		return UsageErrorf(cmd, "--pid: %d is this command itself, as $BASHPID is within $(…): set me=$BASHPID first, and give $me", h.PID)
+		return UsageErrorf(cmd, "--pid: %d is this command itself; if you used $BASHPID inside $(…), set me=$BASHPID beforehand and pass $me", h.PID)
 	}
 	if !a.Shell.Background {
 		return startHolder(a, cmd, args)

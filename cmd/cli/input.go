@@ -17,7 +17,7 @@ type noInput struct{}
 
 func (noInput) Read([]byte) (int, error) {
 	return 0, &UsageError{
-		Reason: "this line has no stdin of its own",
+		Reason: "stdin is not available to this command",
 		Hint:   "give the value as an argument, by --file, or in the lines that follow: - <<EOF",
 	}
 }

@@ -22,9 +22,9 @@ func (a *App) checkUnknownEnsembles(cmd *cobra.Command) error {
 		if !found || !declared.KindAt(i).IsZnode() || strings.Contains(prefix, "*") || !a.isMissing(cmd, a.Path(prefix)) {
 			continue
 		}
-		reason := prefix + " is no context, so this is the znode " + a.Path(arg)
+		reason := prefix + " is not a context, so the argument refers to the znode " + a.Path(arg)
 		if gone, _ := cmd.Flags().GetBool("gone"); gone { // false also if the command lacks the flag
-			return UsageErrorf(cmd, "%s: type that path if you mean it", reason)
+			return UsageErrorf(cmd, "%s; use that absolute path if this is intended", reason)
 		}
 		a.Warn(Label(CommandName(cmd), "") + reason)
 	}

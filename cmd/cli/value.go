@@ -61,7 +61,7 @@ func (v *Value) Read(a *App, cmd *cobra.Command, path string, args []string) (da
 // so the data is not converted.
 func (a *App) warnOfUTF16(cmd *cobra.Command, path string, data []byte) {
 	if bytes.HasPrefix(data, []byte("\xff\xfe")) && bytes.HasSuffix(data, []byte("\r\x00\n\x00")) {
-		a.Warn(Label(CommandName(cmd), path) + "the file is UTF-16, as PowerShell's > writes it, and is stored so; most readers of a znode expect UTF-8")
+		a.Warn(Label(CommandName(cmd), path) + "the file is UTF-16, as PowerShell's > writes it, and is stored without conversion; most readers of a znode expect UTF-8")
 	}
 }
 

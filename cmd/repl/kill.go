@@ -39,7 +39,7 @@ ended.`,
 			for _, arg := range args {
 				n, err := strconv.Atoi(strings.TrimPrefix(arg, "%"))
 				if err != nil {
-					return cli.UsageErrorf(cmd, "%q is not the number of a job: want %%1", arg)
+					return cli.UsageErrorf(cmd, "%q is not a job number such as %%1", arg)
 				}
 				i := slices.IndexFunc(running, func(j *cli.Job) bool { return j.Number == n })
 				if i < 0 {

@@ -27,7 +27,7 @@ zkCli.sh.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := strconv.Atoi(args[0])
 			if err != nil {
-				return cli.UsageErrorf(cmd, "%q is not the number of a line", args[0])
+				return cli.UsageErrorf(cmd, "%q is not a history line number", args[0])
 			}
 			return a.Shell.Redo(cmd, a, n)
 		},

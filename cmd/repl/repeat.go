@@ -31,7 +31,7 @@ A failure does not stop it, but Ctrl-C does. The status is that of the last run.
 			}
 			var pause cli.Duration
 			if err := pause.Set(args[1]); err != nil {
-				return cli.UsageErrorf(cmd, "%q is not a time: %v", args[1], err)
+				return cli.UsageErrorf(cmd, "%q is not a valid duration: %v", args[1], err)
 			}
 			a.NoPager = true
 			status := 0

@@ -176,7 +176,7 @@ func (k *Terminal) Until(what string, ok func() bool) {
 	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
 			seen := k.Seen()
-			k.t.Fatalf("waited in vain for %s; the last on the terminal: %q", what, seen[max(0, len(seen)-maxShown):])
+			k.t.Fatalf("timed out waiting for %s; last terminal output: %q", what, seen[max(0, len(seen)-maxShown):])
 		}
 	}
 }
@@ -198,7 +198,7 @@ func (k *Terminal) Ends() int {
 	defer timer.Stop()
 	_ = k.Cmd.Wait() // the exit code is returned below
 	if after, err := term.GetState(int(k.tty.Fd())); err == nil && !reflect.DeepEqual(after, k.before) {
-		k.t.Errorf("the terminal is not as it was:\n%+v\n%+v", k.before, after)
+		k.t.Errorf("the terminal settings were not restored:\n%+v\n%+v", k.before, after)
 	}
 	return Status(k.Cmd.ProcessState)
 }

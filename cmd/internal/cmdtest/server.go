@@ -44,7 +44,7 @@ func StartServer(t *testing.T, home, file string) *exec.Cmd {
 		}
 	})
 	if _, _, bad := net.SplitHostPort(strings.TrimSpace(line)); err != nil || bad != nil {
-		t.Fatalf("%s: it says %q, %v", file, line, err)
+		t.Fatalf("server with config %s: want a listen address on stdout, got %q (read error: %v)", file, line, err)
 	}
 	return cmd
 }

@@ -171,7 +171,7 @@ func (r Reader) Location(arg string) (string, error) {
 	case r.AfterCd:
 		name := strings.TrimSuffix(arg, "/")
 		return "", &failure.UsageError{Reason: fmt.Sprintf(
-			"after cd, %s has two meanings: type %s for the znode, or @%s for a local file (@%s/ for a folder)", arg, Absolute(r.Dir, name), name, name)}
+			"after cd, %s is ambiguous: type %s for the znode, or @%s for a local file (@%s/ for a folder)", arg, Absolute(r.Dir, name), name, name)}
 	}
 	return arg, nil
 }

@@ -109,7 +109,7 @@ func (l *findParser) translateNext() error {
 	case refused:
 		return &UnsupportedError{text + " is not supported", hint}
 	case text == "-o" && (len(l.rest) == 0 || strings.IndexAny(l.rest[0], "-!(") == 0):
-		return &UnsupportedError{"-o names the format of the output", alternatives}
+		return &UnsupportedError{"-o selects the output format in zooctl and does not mean OR", alternatives}
 	case l.negated:
 		return errNegation
 	case text == "-a", text == "-and":
@@ -159,7 +159,7 @@ func (l *findParser) addCondition(typed, flag string) error {
 
 func (l *findParser) addAction(text string) error {
 	if l.action != "" && (l.action != "-print" || text != "-quit") {
-		return &UnsupportedError{"only one of " + l.action + " and " + text + " works in a line", "run find twice; --delete --dry-run lists what would be deleted"}
+		return &UnsupportedError{"only one of " + l.action + " and " + text + " can be used in one command", "run find twice; --delete --dry-run lists what would be deleted"}
 	}
 	if l.action == "" && text == "-quit" {
 		return &UnsupportedError{"-quit alone prints nothing", "--limit 1 prints the first znode"}

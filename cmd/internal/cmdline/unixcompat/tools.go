@@ -107,7 +107,7 @@ func finishGrep(tokens []token.Token) ([]token.Token, error) {
 	for _, w := range tokens {
 		switch {
 		case w.Name == "-o" && !slices.Contains(render.Formats(), w.Value):
-			return nil, &UnsupportedError{"-o names the format of the output", "--only-matching prints only the parts that match"}
+			return nil, &UnsupportedError{"-o selects the output format in zooctl", "--only-matching prints only the parts that match"}
 		case w.LacksValue(): // after reordering, the flag would consume the first argument
 			return tokens, nil
 		case w.Name == "-e" || w.Name == "--regexp":
@@ -134,7 +134,7 @@ func finishLs(tokens []token.Token) ([]token.Token, error) {
 		return slices.ContainsFunc(tokens, func(w token.Token) bool { return w.Name == name && !w.HasValue })
 	}
 	if (has("--sort=modified") || has("--sort=size")) && has("-r") {
-		return nil, &UnsupportedError{"-r lists the whole subtree here", "--reverse reverses the order, and -R lists the subtree"}
+		return nil, &UnsupportedError{"-r means recursive in zooctl, not reverse", "--reverse reverses the order, and -R lists the subtree"}
 	}
 	return tokens, nil
 }
@@ -157,7 +157,7 @@ func finishTree(tokens []token.Token) ([]token.Token, error) {
 			continue
 		}
 		if w.Value == "0" {
-			return nil, &UnsupportedError{"-L is a number of levels, at least 1", "without -L, tree draws all levels"}
+			return nil, &UnsupportedError{"-L must be at least 1", "without -L, tree draws all levels"}
 		}
 		tokens[i].Name = "--depth"
 	}
