@@ -33,7 +33,8 @@ func (c *Conn) ACL(ctx context.Context, path string) ([]ACL, Stat, error) {
 	return r.ACL, statOf(&r.Stat), err
 }
 
-// SetACL replaces the access control list of a znode whose [Stat.Aversion] is version, or [Any].
+// SetACL replaces the access control list of a znode. version must equal the znode's [Stat.Aversion], or be
+// [Any] to skip the check.
 func (c *Conn) SetACL(ctx context.Context, path string, acl []ACL, version int32) (Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return Stat{}, wrapError("acl set", path, err)

@@ -35,8 +35,9 @@ func lacksACL(op wire.MultiOp) bool {
 // aclResolver chooses the ACLs for the znodes that one transaction creates. Its paths include the chroot. The
 // first rule that applies wins:
 //
-//   - Inside a recipe, use the ACL of the recipe's path, unless that ACL is open or cannot be copied.
-//   - Use the session's ParentACL or DefaultACL setting.
+//   - For a znode of a lock, queue or other [Recipe], use the ACL of the recipe's root znode, unless that ACL
+//     is open or cannot be copied.
+//   - Use [Config.ParentACL] or [Config.DefaultACL].
 //   - Grant all permissions to every client.
 type aclResolver struct {
 	c          *Conn
@@ -44,7 +45,7 @@ type aclResolver struct {
 	assumeOpen bool         // assume that unknown ACLs are open, and verify them after the write
 
 	known    map[string]pathACL
-	created  map[string]bool // paths in known that this transaction creates
+	created  map[string]bool // keys of aclByPath that this transaction creates
 	verify   []string        // paths whose ACL is read right after the transaction
 	exposed  []string        // topmost znodes that a recipe creates with an open ACL
 	warnings []string
@@ -69,7 +70,7 @@ func (c *Conn) mayAssumeOpenACL(ctx context.Context, txn []wire.MultiOp) bool {
 	})
 }
 
-// fill returns the transaction with an ACL for every znode.
+// assignACLs returns a copy of txn in which each create operation without an explicit ACL has been given one.
 func (a *aclResolver) fill(ctx context.Context, txn []wire.MultiOp) ([]wire.MultiOp, error) {
 	txn = slices.Clone(txn)
 	for i := range txn {
@@ -154,6 +155,8 @@ func (a *aclResolver) recipeACL(ctx context.Context, recipePath, path string) ([
 
 const hiddenACL = "the servers hide the ACL of that path, or its password hashes, from this session"
 
+// configuredACL returns the ACL that Config.ParentACL or Config.DefaultACL gives a new znode at path. If
+// neither is set, it returns the open ACL.
 func (a *aclResolver) configuredACL(ctx context.Context, path string) ([]wire.ACL, error) {
 	if !a.c.hasACLSetting() {
 		return wire.WorldACL(), nil
@@ -178,8 +181,8 @@ func (a *aclResolver) cannotCopy(path string) error {
 	return errtext.New(ErrNoAuth, "the ACL of %s cannot be copied, because "+hiddenACL+"; grant it the permission a there, or list the entries in --default-acl", a.displayPath(path))
 }
 
-// lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, lookUp adds
-// the path to a.verify.
+// lookUp returns the ACL of a znode. If the result is cached or assumed, or the znode is missing, the result
+// may be wrong by the time of the write, so lookUp adds the path to a.pathsToVerify.
 func (a *aclResolver) lookUp(ctx context.Context, path string) (pathACL, error) {
 	if found, ok := a.known[path]; ok {
 		return found, nil

@@ -7,8 +7,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ACLNames reports whether an ACL entry names an identity, either exactly or through an IP network that
-// contains its address.
+// ACLNames reports whether ACL entry e applies to the identity id. The entry must have the same scheme, and
+// either the same ID or an IP network that contains the identity's address. ("Names" is a verb here.)
 func ACLNames(e ACL, id wire.Identity) bool {
 	if e.Scheme != id.Scheme {
 		return false

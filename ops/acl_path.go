@@ -36,7 +36,7 @@ func aclRequest(full string) request {
 	return request{op: wire.OpGetACL, path: full, body: &wire.PathRequest{Path: full}}
 }
 
-// pathACLOf interprets the answer to an aclRequest.
+// parsePathACL converts the reply to an aclRequest into a pathACL.
 func (c *Conn) pathACLOf(body []byte, err error) (pathACL, error) {
 	var r aclReply
 	if err == nil {

@@ -1,7 +1,7 @@
 package ops
 
 import (
-	"crypto/sha1" //nolint:gosec // what ZooKeeper's digest scheme is made of
+	"crypto/sha1" //nolint:gosec // ZooKeeper's digest scheme requires SHA-1
 	"encoding/base64"
 	"fmt"
 	"net/netip"
@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// permLetters are the letters of permissions, in the order of ZooKeeper's own tools.
+// permLetters maps letters to permissions, in the order in which ZooKeeper's own tools print them.
 var permLetters = []struct {
 	letter byte
 	perm   wire.Perm
@@ -81,6 +81,6 @@ func isAddress(s string) bool {
 
 // DigestID returns the id of a digest identity in an ACL: the user and the hash of the password.
 func DigestID(user, password string) string {
-	sum := sha1.Sum([]byte(user + ":" + password)) //nolint:gosec // as above
+	sum := sha1.Sum([]byte(user + ":" + password)) //nolint:gosec // ZooKeeper's digest scheme requires SHA-1
 	return user + ":" + base64.StdEncoding.EncodeToString(sum[:])
 }

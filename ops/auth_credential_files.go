@@ -23,7 +23,7 @@ type KeyStore struct {
 	PasswordFile string `json:",omitempty"` // if set, it is read instead of Password
 }
 
-// maxCredentialFile is the maximum size of a store or a secret, in bytes.
+// maxCredentialFileBytes is the maximum size of a key store, trust store or password file.
 const maxCredentialFile = 1 << 20
 
 // readCredentialFile reads a regular file. It rejects pipes, which could block the connection attempt.

@@ -49,6 +49,8 @@ type credentialReloader struct {
 // reloaders caches *credentialReloader values, keyed by a hash of the file names and their initial content.
 var reloaders sync.Map
 
+// reloaderFor returns the reloader for the given credentials. Callers with the same files and initial content
+// share one reloader.
 func reloaderFor(secure *TLS, ids []Auth) *credentialReloader {
 	first := credentials{tls: secure, secrets: make(map[string][]byte)}
 	for _, id := range ids {
@@ -70,7 +72,7 @@ func reloaderFor(secure *TLS, ids []Auth) *credentialReloader {
 		}
 	}
 	shared, _ := reloaders.LoadOrStore(string(key.Sum(nil)), r)
-	return shared.(*credentialReloader) //nolint:errcheck // nothing else is stored
+	return shared.(*credentialReloader) //nolint:errcheck // the map holds only this type
 }
 
 func (t *TLS) hasFiles() bool { return t != nil && (t.RootsFrom != nil || t.CertificateFrom != nil) }

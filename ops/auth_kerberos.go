@@ -25,10 +25,11 @@ type Kerberos struct {
 	// Service is either a service name, to which each server's host name is appended, or a full principal
 	// NAME/HOST[@REALM], in which _HOST stands for that host name. The default is "zookeeper".
 	Service string `json:",omitempty"`
-	// ServerRealm is the realm of the servers; "" takes it from Service, from krb5.conf, or from the client.
+	// ServerRealm is the realm of the servers. If it is empty, the realm comes from Service, krb5.conf or the
+	// client principal.
 	ServerRealm string `json:",omitempty"`
-	// Canonicalize says whether the host in the servers' principal is the canonical name from the resolver
-	// or the name as given. With nil, the name as given is tried first, unless krb5.conf decides.
+	// Canonicalize selects the host name in a server's principal: the canonical DNS name if true, or the name
+	// as given if false. If it is nil and krb5.conf does not specify this, the name as given is tried first.
 	Canonicalize *bool `json:",omitempty"`
 }
 
@@ -48,7 +49,7 @@ func (k *Kerberos) client(warn func(string)) *kerberos.Client {
 		runtime.AddCleanup(k, keytabs.Delete, any(key))
 	}
 	c := kerberos.New(kerberos.Settings(*k))
-	c.LastKeytab, c.Warn = last.(*kerberos.LastKeytab), warn //nolint:errcheck // nothing else is stored
+	c.LastKeytab, c.Warn = last.(*kerberos.LastKeytab), warn //nolint:errcheck // the map holds only this type
 	return c
 }
 
@@ -77,7 +78,8 @@ func (a *connectAttempt) logIn() error {
 	}))
 }
 
-// kerberosError makes a failed login match ErrNoServer if another attempt may succeed, and else ErrNoAuth.
+// kerberosError wraps a login failure so that it matches ErrNoServer if a retry may succeed, and ErrNoAuth
+// otherwise.
 func kerberosError(err error) error {
 	failed, ok := errors.AsType[*kerberos.Error](err)
 	if !ok {

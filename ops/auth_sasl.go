@@ -16,7 +16,8 @@ const SchemeSASL = "sasl"
 const (
 	// saslURI is the name of the service in Apache ZooKeeper.
 	saslURI = "zookeeper/zk-sasl-md5"
-	// maxToken is the maximum length of a reply to a token, in bytes. RFC 2831 limits a challenge to 2048.
+	// maxSASLReplyBytes is the maximum size of a server's SASL reply. RFC 2831 limits a challenge to 2048
+	// bytes.
 	maxToken = 4 << 10
 )
 
@@ -33,7 +34,7 @@ func (a *connectAttempt) authenticate(identity string) error {
 		return fmt.Errorf("%w: the secret of a SASL identity is USER:PASSWORD", ErrNoAuth)
 	}
 	challenge, err := a.exchange(nil)
-	if errors.Is(err, errSASL) { // the server has not seen the user or the password yet
+	if errors.Is(err, errSASL) { // no credentials were sent yet, so the server rejected the mechanism itself
 		return errNoSASL
 	}
 	if err != nil {

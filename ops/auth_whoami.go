@@ -6,16 +6,16 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// WhoAmI returns the identities of this session at the servers, including its address. Servers before 3.7 do
-// not support that: [ErrUnsupported].
+// WhoAmI returns the identities that the server associates with this session, including the client's IP
+// address. It fails with [ErrUnsupported] on servers before 3.7.
 func (c *Conn) WhoAmI(ctx context.Context) ([]wire.Identity, error) {
 	var r wire.Identities
 	err := c.doAndDecode(ctx, "whoami", wire.OpWhoAmI, "", nil, &r)
 	return r, err
 }
 
-// Ephemerals returns the ephemeral znodes of this session. Servers before 3.6 do not support that:
-// [ErrUnsupported].
+// Ephemerals returns the paths of this session's ephemeral znodes. It fails with [ErrUnsupported] on servers
+// before 3.6.
 func (c *Conn) Ephemerals(ctx context.Context) ([]string, error) {
 	var r wire.GetChildrenResponse
 	err := c.doAndDecode(ctx, "ephemerals", wire.OpGetEphemerals, "", &wire.PathRequest{Path: addChroot(c.cfg.Chroot, "/")}, &r)

@@ -8,13 +8,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Want selects what ReadAll reads of each znode.
+// Want selects the parts of each znode that [Conn.ReadAll] reads.
 type Want struct {
 	Stat     bool
 	Data     bool // implies Stat
 	Children bool // child names, unsorted
 
-	HideKeepers bool // as in [ScanOptions]; only for [Conn.ReadAll]
+	HideKeepers bool // omit placeholder znodes, as in [ScanOptions]; used only by [Conn.ReadAll]
 }
 
 // Found is the result of reading one znode with [Conn.ReadAll].
@@ -60,7 +60,7 @@ func readPaced(ctx context.Context, paths []string, read func([]*Visit) error) (
 	return found, nil
 }
 
-// visitsOf checks paths, and returns an empty result for each.
+// newVisits validates paths and returns an empty Visit for each. name is the operation name to use in errors.
 func visitsOf(name string, paths []string) ([]*Visit, error) {
 	visits := make([]Visit, len(paths))
 	all := make([]*Visit, len(paths))
@@ -85,7 +85,7 @@ func filter(all []*Visit, keep func(*Visit) bool) []*Visit {
 	return some
 }
 
-// bulkReader chooses the requests that read many znodes.
+// bulkReader reads many znodes, using the cheapest request types that return the wanted fields.
 type bulkReader struct {
 	c      *Conn
 	pinned *zkTransport // if set, use only this connection and fail with ErrMissed if it is lost

@@ -23,7 +23,7 @@ const (
 // readBudget shares replyBudget among the bulk reads of a session.
 type readBudget struct {
 	bytes     *semaphore.Weighted
-	readValue atomic.Bool // a bulk read has asked for a single value
+	readValue atomic.Bool // an earlier readPass read just one value; see isPartOfBulkRead
 
 	mu            sync.Mutex
 	divisor       int
@@ -47,7 +47,7 @@ func (b *readBudget) reserve(ctx context.Context, size int) (release func(), err
 	return func() { b.bytes.Release(int64(size)) }, nil
 }
 
-// batchDivisor returns the number by which the size of batches is divided.
+// batchDivisor returns the factor by which batches are shrunk after recent connection losses, or 1.
 func (b *readBudget) batchDivisor() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -76,7 +76,8 @@ func (b *readBudget) valueBytes() int {
 	return b.maxValueBytes
 }
 
-// noteValue records the size of a value. The servers may have a larger jute.maxbuffer than the Config says.
+// recordValueSize raises the worst-case value size to size if necessary. The servers may have a larger
+// jute.maxbuffer than the client was configured with.
 func (b *readBudget) noteValue(size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -41,7 +41,7 @@ type bulkDeleter struct {
 	removed         int
 	undeleted       Failures // znodes that still exist, with the reasons
 	next            []deleteTarget
-	bytes           int // size of next
+	bytes           int // encoded size of nextBatch
 	maxRequestBytes int // maximum size of a request
 	sent            []deleteBatch
 	lostConnections int // lost connections since a znode was last deleted
@@ -208,7 +208,7 @@ func (d *bulkDeleter) stillExisting(targets []deleteTarget) ([]deleteTarget, err
 	for i, v := range targets {
 		paths[i] = v.path
 	}
-	err := d.c.Sync(d.requestCtx, "/") // the deletion may still be applied
+	err := d.c.Sync(d.requestCtx, "/") // wait until the server has applied any deletion that is still pending
 	var found []Found
 	if err == nil {
 		found, err = d.c.ReadAll(d.requestCtx, paths, Want{Stat: true})
@@ -271,7 +271,7 @@ func (d *bulkDeleter) tryEach(targets []deleteTarget) (left []deleteTarget, reas
 	calls := s.send(d.requestCtx, requests...)
 	for i, v := range targets {
 		_, err := calls[i].receive(d.requestCtx)
-		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // a recursive delete already includes placeholders
+		if errors.Is(err, ErrNotEmpty) && len(left) == 0 && !d.opts.Recursive { // the only child may be a placeholder; a recursive delete lists those itself
 			err = d.c.deleteWithPlaceholder(d.requestCtx, v.path, v.version)
 		}
 		switch {

@@ -32,7 +32,7 @@ type pacer struct {
 	Pace
 
 	mu  sync.Mutex
-	due time.Time // when the next step may start
+	due time.Time // when the next chunk of znodes may be read
 }
 
 func pacerOf(ctx context.Context) *pacer {
@@ -47,7 +47,7 @@ func (p *pacer) step() int {
 	if p.Rate <= 0 {
 		return math.MaxInt32
 	}
-	return max(1, p.Rate/10) // ten steps per second are smooth enough
+	return max(1, p.Rate/10) // ten chunks per second spread the load evenly enough
 }
 
 // wait blocks until n more znodes may be read. Idle time does not earn a burst.

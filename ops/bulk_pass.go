@@ -24,7 +24,7 @@ const (
 const (
 	initialSizeEstimate = 1 << 20
 	minSizeEstimate     = replyBudget / (batchesInFlight * maxPerMultiRead)
-	samplePaddingBytes  = replyBudget / 4 // added to the sample; allows at most four pending results per result received
+	samplePaddingBytes  = replyBudget / 4 // added to the observed bytes, so that each reply received allows at most four more in flight
 	nameBytes           = 1 << 10         // assumed per child when the Stat gives the child count
 	statBytes           = 100             // a Stat with its headers
 )
@@ -38,9 +38,9 @@ type readPass struct {
 	mu                    sync.Mutex
 	unread                []*Visit
 	multi                 bool // use multiRead
-	reservedBytes         int  // bytes to reserve for a result without a maximum size
+	reservedBytes         int  // bytes to reserve for a child list or ACL of unknown size
 	typicalBytes          int  // likely bytes of a result of unknown size
-	received              int  // bytes
+	received              int  // total size of the values, child lists and ACLs read so far
 	sampled, sampledBytes int  // number of results so far, and the size of their child lists and ACLs
 	shuffled              bool // the znodes are in random order, so the values so far are a sample of the rest
 	values                valueSample
@@ -80,7 +80,8 @@ func (p *readPass) run(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// prepare sets the first estimates, and the order of the reads.
+// prepare sets the initial size estimates. If there are many znodes of unknown size, it shuffles them so that
+// the first replies are a random sample.
 func (p *readPass) prepare(random func() uint64) {
 	p.reservedBytes = initialSizeEstimate
 	p.typicalBytes = targetBatchBytes / 2
@@ -126,7 +127,7 @@ func (p *readPass) batchSize(some []*Visit) (n, size int) {
 	}
 	value, limit := p.c.budget.valueBytes(), batchReplyBytes
 	if estimate := p.values.reserve(value); p.shuffled && estimate < value && p.reads[0] == wire.OpGetData {
-		value, limit = estimate, replyBudget/batchesInFlight // a wrong estimate is spread over several replies
+		value, limit = estimate, replyBudget/batchesInFlight // smaller batches spread an underestimate over several replies
 	}
 	divisor := p.c.budget.batchDivisor()
 	room := p.c.batchBytes() // bytes left in the request
@@ -182,7 +183,7 @@ func (p *readPass) readBatch(ctx context.Context, batch []*Visit) error {
 	for len(batch) > 0 {
 		p.mu.Lock()
 		n, size := p.batchSize(batch[:min(maxCount, len(batch))])
-		multi := p.multi && (n > 1 || !failed) // servers cache single-read replies, which doubles the memory for large values
+		multi := p.multi && (n > 1 || !failed) // fall back to getData only to retry one znode: servers cache its replies, doubling the memory used
 		p.mu.Unlock()
 		first := batch[0].Path
 		left, err := p.exchange(ctx, batch[:n], size, multi)

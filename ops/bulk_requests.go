@@ -114,7 +114,7 @@ func (p *readPass) readPipelined(ctx context.Context, s *zkTransport, batch []*V
 	return left.znodes, left.err
 }
 
-// store adds the reply to a single read to a result.
+// storeReply decodes the reply to one read of type op into v.
 func (v *Visit) store(op wire.Op, body []byte) error {
 	d := wire.NewDecoder(body)
 	switch op {

@@ -34,13 +34,13 @@ func (s valueSample) reserve(largest int) int {
 func sampleOrder(all []*Visit, random func() uint64) []*Visit {
 	width := bits.Len(uint(len(all) - 1))
 	size := uint(1) << width
-	swaps := make([]uint64, size/64+1) // a bit for each part: whether its second half comes first
+	swaps := make([]uint64, size/64+1) // one random bit per range of the input: whether its second half is visited first
 	for i := range swaps {
 		swaps[i] = random()
 	}
 	mixed := make([]*Visit, 0, len(all))
 	for turn := range size {
-		part := uint(1) // the halves of part n are 2n and 2n+1
+		part := uint(1) // ranges are numbered as in a binary heap: the halves of range n are 2n and 2n+1
 		for level := range width {
 			part = 2*part + (turn>>level^uint(swaps[part/64]>>(part%64)))&1
 		}

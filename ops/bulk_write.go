@@ -7,13 +7,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// maxBatchBytes limits a transaction of bulk work, so that it does not hold up other clients for long.
+// maxBatchBytes limits the size of each request in a bulk operation, so that it does not delay other clients
+// for long.
 const maxBatchBytes = 256 << 10
 
-// batchBytes returns the size limit for a transaction of bulk work.
+// batchBytes returns the size limit for one request in a bulk operation.
 func (c *Conn) batchBytes() int { return min(maxBatchBytes, c.cfg.MaxBuffer/2) }
 
-// Batches splits writes, in their order, into transactions of up to 256 KiB. A larger write is a batch of its own.
+// Batches splits writes into transactions of up to 256 KiB, preserving their order. A larger write gets its
+// own batch.
 func (c *Conn) Batches(writes []wire.MultiOp) [][]wire.MultiOp {
 	var batches [][]wire.MultiOp
 	for len(writes) > 0 {
@@ -62,7 +64,7 @@ func (c *Conn) batchLength(n int, group func(int) []wire.MultiOp) int {
 
 // writeBytes returns an upper bound for the size of a write in a transaction.
 func writeBytes(w wire.MultiOp) int {
-	const opOverhead, entryOverhead = 33, 12 // headers, lengths and numbers
+	const opOverhead, entryOverhead = 33, 12 // bytes in the fixed-size fields of an operation and of an ACL entry
 	n := opOverhead + len(w.Path) + len(w.Data) + len(w.Create.Path) + len(w.Create.Data)
 	for _, e := range w.Create.ACL {
 		n += entryOverhead + len(e.Scheme) + len(e.ID)

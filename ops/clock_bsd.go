@@ -4,5 +4,6 @@ package ops
 
 import "golang.org/x/sys/unix"
 
-// clock includes the time when the machine sleeps on macOS; on other systems that depends on the kernel.
+// monotonicClockID selects the clock for MonotonicNow. On macOS this clock keeps running while the machine is
+// suspended. On other systems, that depends on the kernel.
 const clock = unix.CLOCK_MONOTONIC

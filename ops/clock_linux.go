@@ -2,5 +2,6 @@ package ops
 
 import "golang.org/x/sys/unix"
 
-// clock includes the time when the machine sleeps, unlike Go's monotonic clock.
+// monotonicClockID selects the clock for MonotonicNow. Unlike Go's monotonic clock, it keeps running while
+// the machine is suspended, as the session timeout on the servers does.
 const clock = unix.CLOCK_BOOTTIME

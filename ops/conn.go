@@ -23,13 +23,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The defaults of a Config.
+// Default values for the timeouts in [Config].
 const (
 	DefaultConnectTimeout = 5 * time.Second
 	DefaultSessionTimeout = leasetime.DefaultTimeout
 )
 
-// Auth is an identity of a session.
+// Auth holds the credentials for one identity with which a session authenticates.
 type Auth struct {
 	Scheme string // "digest", or SchemeSASL
 	Data   []byte // in the format of the scheme, such as "user:password"; never logged
@@ -47,9 +47,9 @@ type Config struct {
 	TLS            *TLS          // nil disables TLS
 	SessionTimeout time.Duration // requested timeout; the servers may grant a different one
 	ConnectTimeout time.Duration // limits the wait for a server, initially and on each reconnect, and retries of a throttled request
-	StartTimeout   time.Duration // if set, Dial also waits for servers that are still starting, for the longer of this and ConnectTimeout
+	StartTimeout   time.Duration // if set, Dial assumes that unavailable servers are still starting, and retries for max(StartTimeout, ConnectTimeout)
 	Starting       func(error)   // called once, with the connection error, if Dial waits for servers that are starting
-	NoServer       func(error)   // called repeatedly with the cause after two seconds without a server, and with nil on recovery; during Dial, only if Starting is set
+	NoServer       func(error)   // called repeatedly with the cause once an outage lasts two seconds, then with nil on recovery; Dial calls it only if Starting is set
 	ReadOnly       bool          // reject writes locally, and let Dial fall back to a server in read-only mode
 	Name           string        // ensemble name for use in messages
 	Trace          io.Writer     // receives a line per request: operation, path, duration and outcome, but no values
@@ -111,9 +111,9 @@ type Conn struct {
 	atEnd       []func()         // called when the session has ended
 }
 
-// Dial opens a session. It fails with [ErrNoServer] if no server opens one within the
-// ConnectTimeout, and earlier if all servers refuse the connection twice. With a StartTimeout it
-// waits that long in both cases.
+// Dial opens a session. It fails with [ErrNoServer] if no server opens a session within cfg.ConnectTimeout,
+// or as soon as every server has refused the connection twice. If cfg.StartTimeout is set, Dial keeps
+// retrying refused connections until the longer of the two timeouts has passed.
 func Dial(ctx context.Context, cfg Config) (*Conn, error) {
 	cfg.OnMessage = callback.Or(cfg.OnMessage, cfg.Warn)
 	if len(cfg.Servers) == 0 {
@@ -272,6 +272,7 @@ func (c *Conn) AtEnd(f func()) {
 	}
 }
 
+// takeCalls removes and returns all calls that are waiting for a reply. The caller must hold c.mu.
 func (c *Conn) takeCalls() map[int32]*call {
 	calls := c.calls
 	c.calls = make(map[int32]*call)

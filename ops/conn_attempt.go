@@ -27,7 +27,7 @@ type connectAttempt struct {
 	previousErr  error         // result of the previous attempt at this address
 	connected    chan struct{} // closed when the connection is established
 	startedAt    time.Time
-	wasSilent    bool // the search has recorded errNoAnswer for this attempt
+	wasSilent    bool // the TCP connect was slow, so errNoAnswer was recorded for the server
 	mayDiagnose  bool // may open extra connections to find out why the server hangs up
 	readOnly     bool // accept a server in read-only mode
 
@@ -36,14 +36,15 @@ type connectAttempt struct {
 	conn          net.Conn
 	br            *bufio.Reader
 	requestSentAt time.Duration // MonotonicNow when the connect request was sent
-	number        int32         // sequence number of the connect request within the search
-	opened        bool          // the server may have created a session that only this attempt knows
+	number        int32         // position of this attempt's connect request among those of the serverSearch
+	opened        bool          // the server may have created a new session, which abandon must close
 	resp          wire.ConnectResponse
 	frame         []byte // the response, still encoded
 	err           error
 }
 
-// requestSession connects to an address and sends the connect request.
+// requestSession connects to an address and sends the connect request. If the server rejects newly rotated
+// credentials, it retries once with the previous credentials.
 func (f *serverSearch) requestSession(a *connectAttempt) error {
 	// Time out before Dial does, so that an unresponsive KDC is not reported as an unresponsive server.
 	if err := a.fetchTicket(f.ctx, f.s.c.kerberos, f.stepTimeout()*3/4); err != nil {
@@ -82,7 +83,7 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	defer cancel()
 	conn, err := dialTCP(ctx, a.addr)
 	switch {
-	case isClosed(err): // the server closed it at once
+	case isClosed(err): // the server closed the connection immediately
 		return f.diagnoseClose(a)
 	case err != nil:
 		return err
@@ -100,7 +101,7 @@ func (f *serverSearch) connectOnce(a *connectAttempt) error {
 	a.br = bufio.NewReader(a.conn)
 	a.number = f.requests.Add(1)
 	if f.ctx.Err() != nil {
-		return f.ctx.Err() // a late request would take the session away from the winning server
+		return f.ctx.Err() // the search is over, and a late request would move the session away from the chosen server
 	}
 	_ = a.conn.SetDeadline(time.Now().Add(f.stepTimeout()))
 	stop := context.AfterFunc(f.ctx, func() { _ = a.conn.SetDeadline(time.Now()) })

@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// reconnectBurst is the number of connections that a session may open without a pause.
+// reconnectBurst is the size of the initial burst of connections, after which reconnects are rate-limited.
 const reconnectBurst = 5
 
 // reconnectLimiter rate-limits reconnects. It prevents a busy loop when servers accept the session and then
@@ -44,6 +44,8 @@ func (r *reconnectLimiter) nextDelay(timeout time.Duration) time.Duration {
 	return min(r.reserveDelay(), timeout/4)
 }
 
+// reserveDelay counts one connection against the rate limit and returns how long it must wait. The result is
+// not positive while the burst allowance lasts.
 func (r *reconnectLimiter) reserveDelay() time.Duration {
 	now := time.Now()
 	debt := min(max(r.due.Sub(now), 0), (reconnectBurst+1)*await.MaxBackoff) + await.Jitter(await.MaxBackoff)
@@ -51,12 +53,13 @@ func (r *reconnectLimiter) reserveDelay() time.Duration {
 	return debt - reconnectBurst*await.MaxBackoff
 }
 
-// end records the end of the session.
+// recordSessionEnd saves the limiter's state for the next session if this session was lost or had to
+// reconnect.
 func (r *reconnectLimiter) end(lost bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if lost {
-		r.reserveDelay() // account for the connection that a watchdog opens to close the session
+		r.reserveDelay() // count the connection that a job's watchdog process opens to close the lost session
 	}
 	if lost || r.failed {
 		lastFailed.mu.Lock()

@@ -41,7 +41,7 @@ const (
 type serverSearch struct {
 	s                *zkTransport
 	ctx              context.Context
-	resuming         bool
+	resuming         bool          // reconnecting an existing session rather than opening a new one
 	headStart        time.Duration // time for a server to open a session before the next one is asked
 	answers          chan *connectAttempt
 	pending          map[string]*connectAttempt // latest unfinished attempt for each address
@@ -183,13 +183,13 @@ func (f *serverSearch) reportStarting() {
 type retryOutlook int
 
 const (
-	outlookUnknown  retryOutlook = iota
-	outlookStarting              // all refuse connections, or are unusable for another reason that may be temporary
-	outlookPermanent
+	outlookUnknown   retryOutlook = iota // a retry may succeed
+	outlookStarting                      // the server is unavailable, but Config.StartTimeout allows it time to start
+	outlookPermanent                     // Dial should give up
 )
 
-// tryEachAddress tries every address once. It returns the attempt that opened the session or, failing that,
-// whether a retry may succeed.
+// tryEachAddress tries every address once, and returns the attempt that opened the session. If there is none,
+// it returns the most optimistic outlook of all addresses.
 func (f *serverSearch) tryEachAddress() (won *connectAttempt, all retryOutlook) {
 	c := f.s.c
 	all = outlookPermanent
@@ -265,7 +265,8 @@ func isUnknownName(err error) bool {
 	return ok && dns.IsNotFound
 }
 
-// outlookForTemporary returns the outlook for a temporary failure.
+// outlookForTemporary returns outlookStarting if Dial was asked to wait for starting servers, and
+// outlookUnknown otherwise.
 func (f *serverSearch) outlookForTemporary() retryOutlook {
 	if f.s.c.cfg.StartTimeout > 0 {
 		return outlookStarting
@@ -307,8 +308,8 @@ func (f *serverSearch) lookUp(server string) ([]string, error) {
 	return addrs, nil
 }
 
-// startAttempt runs an attempt in a goroutine, which sends the result to f.answers. If the attempt fails or
-// the search finishes first, the goroutine abandons the attempt.
+// startAttempt runs an attempt in a goroutine, which sends the result to f.finishedAttempts. If the attempt
+// fails or the search finishes first, the goroutine abandons the attempt.
 func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 	past := f.failures[addr]
 	a := &connectAttempt{
@@ -331,8 +332,9 @@ func (f *serverSearch) startAttempt(server, addr string) *connectAttempt {
 	return a
 }
 
-// wait returns the first attempt that opens the session. It returns nil once attempt a has failed or used up
-// its head start, so that the caller can try the next address.
+// awaitWinner returns the first pending attempt that opens the session. It returns nil when it is time to try
+// the next address: attempt a has failed, has not connected within lead, or has not opened a session within
+// f.sessionHeadStart after connecting. If a is nil, it waits at most lead.
 func (f *serverSearch) wait(a *connectAttempt, lead time.Duration) *connectAttempt {
 	t := time.NewTimer(lead)
 	defer t.Stop()
@@ -408,7 +410,7 @@ func (c *Conn) recordServerErr(server string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if isKerberos(c.serverErrs[server]) && errors.Is(err, errNoAnswer) {
-		return // the attempt waits for the KDC again
+		return // the delay is probably the KDC again, so keep the Kerberos error
 	}
 	if isFinal(c.serverErrs[server]) && (errors.Is(err, errUnresponsive) || errors.Is(err, errNoAnswer)) {
 		return // a provisional error must not hide a permanent one

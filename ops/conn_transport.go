@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxReply is the maximum length of a reply, in bytes. It is far above the default jute.maxbuffer, because
-	// a list of children may be longer, and has to be read to delete them.
+	// maxReplyBytes is the maximum length of a reply. It is far above the default jute.maxbuffer, because a
+	// child list can exceed that limit, and the children cannot be deleted without listing them.
 	maxReply = 64 << 20
 	// maxConnectResponse is the maximum length of the first reply, in bytes. A longer one is not from ZooKeeper.
 	maxConnectResponse = 1 << 10
@@ -36,7 +36,7 @@ type zkTransport struct {
 	br             *bufio.Reader
 	restoring      int // number of setWatches requests awaiting a reply
 
-	seen             atomic.Pointer[Mark] // all events up to here have been read
+	seen             atomic.Pointer[Mark] // zxid and time of the latest reply; earlier watch events have been read
 	minRoundTrip     atomic.Int64         // the shortest round trip; 0 before the first reply
 	hitUnsupportedOp atomic.Bool          // the connection was closed because of an unsupported operation
 
@@ -52,7 +52,7 @@ type zkTransport struct {
 
 func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 	if c.ctx.Err() != nil || c.closing.Load() {
-		// The library retries at once until it is told to quit.
+		// go-zookeeper redials immediately until it is closed, so avoid a busy loop.
 		time.Sleep(time.Millisecond)
 		return nil, ErrClosed
 	}
@@ -61,7 +61,8 @@ func (c *Conn) newTransport(string, string, time.Duration) (net.Conn, error) {
 	return s, nil
 }
 
-// Write sends whole frames. The library writes each in one call.
+// Write sends b, which must consist of whole frames, as go-zookeeper's writes do. The first write is the
+// connect request, which is saved until Read selects a server.
 func (s *zkTransport) Write(b []byte) (int, error) {
 	s.mu.Lock()
 	inner, over := s.inner, s.closed
@@ -81,7 +82,8 @@ func (s *zkTransport) Write(b []byte) (int, error) {
 	return inner.Write(b)
 }
 
-// Read returns the frames that are for the library.
+// Read returns the frames that go-zookeeper must see, such as the connect response, and dispatches all other
+// frames itself. The first call connects to a server.
 func (s *zkTransport) Read(b []byte) (int, error) {
 	if s.br == nil {
 		if !s.c.awaitDemand() {
@@ -123,7 +125,7 @@ func (r deadlineReader) Read(b []byte) (int, error) {
 	return r.r.Read(b)
 }
 
-// readFrame reads one frame. An error ends the connection.
+// readFrame reads and dispatches one frame. After an error, the caller must close the connection.
 func (s *zkTransport) readFrame() error {
 	frame, err := wire.ReadFrame(s.br, maxReply, nil)
 	if long, ok := errors.AsType[*wire.FrameTooLongError](err); ok && long.Length > 0 {
@@ -245,7 +247,7 @@ func (s *zkTransport) closeSocket() {
 	}
 }
 
-// Close closes the connection for the library.
+// Close closes the connection. It is called by go-zookeeper.
 func (s *zkTransport) Close() error {
 	s.closeWithError()
 	return nil

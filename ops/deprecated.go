@@ -44,12 +44,12 @@ func Awake() time.Duration { return MonotonicNow() }
 // Deprecated: use ErrClientsUnavailable.
 var ErrNotTold = ErrClientsUnavailable
 
-// Pause waits for d, or until ctx ends. It returns false if ctx has ended.
+// Pause waits for d, or until ctx is done. It returns false if ctx is done.
 //
 // Deprecated: select on a [time.Timer] and ctx.
 func Pause(ctx context.Context, d time.Duration) bool { return await.Pause(ctx, d) }
 
-// Within returns ctx with a time limit, after which its cause is why. A limit of 0 is none.
+// Within returns a context that is cancelled with the cause why after limit. A limit of 0 means no timeout.
 //
 // Deprecated: use [context.WithTimeoutCause].
 func Within(ctx context.Context, limit time.Duration, why error) (context.Context, context.CancelFunc) {

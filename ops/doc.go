@@ -35,7 +35,7 @@
 //
 //   - dryrun.With records writes in a log instead of sending them. Reads still go to the servers.
 //   - zpath.WithOrder changes the order in which [Conn.Scan] visits siblings.
-//   - session.GuessACL lets a recipe create znodes without reading its ACL first. The write is rejected if
+//   - session.AssumeOpenACL lets a recipe create znodes without reading its ACL first. The write is rejected if
 //     the session has credentials, TLS or a default ACL.
 //   - session.OwnedByProgram followed by session.OneShot marks a one-shot session. Unlike any other session,
 //     it is replaced, once, if it expires.

@@ -33,11 +33,11 @@ var (
 	ErrOverloaded              = errors.New("the server is overloaded; nothing was written")
 	ErrTimeout                 = errors.New("timed out")
 	ErrReadOnly                = errors.New("writing is not allowed here")
-	ErrPreserved               = errors.New("refused: znode is reserved")
-	ErrRecreated               = errors.New("its client creates it again and again")
+	ErrPreserved               = errors.New("refused: znode is reserved")            // see RemoveOptions.NoPreserveRoot
+	ErrRecreated               = errors.New("its client creates it again and again") // a client keeps recreating an ephemeral znode during Conn.Remove
 	ErrClosed                  = errors.New("session is closed")
-	ErrFenced                  = errors.New("refused, because the lock is lost")
-	ErrNoFence                 = errors.New("operation cannot be fenced")
+	ErrFenced                  = errors.New("refused, because the lock is lost") // see Fence
+	ErrNoFence                 = errors.New("operation cannot be fenced")        // the write is not allowed in a transaction, which Fence requires
 )
 
 // ErrExistsBelowClosed means that the znode already exists, below a parent whose restricted ("closed") ACL
@@ -59,7 +59,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s %s: %v", e.Op, e.Path, e.Err)
 }
 
-// Unwrap returns the reason.
+// Unwrap returns the underlying error.
 func (e *Error) Unwrap() error { return e.Err }
 
 // wrapError wraps err in an *Error, unless err is nil or already contains an *Error.
@@ -87,6 +87,6 @@ func isSocketError(err error) bool {
 	return network || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe)
 }
 
-// Unanswered reports whether a request got no answer: it is [Transient], or a write of unknown outcome. The caller
-// must check what was applied before it sends a write again.
+// Unanswered reports whether err means that a request got no result: err is [Transient] or
+// [ErrOutcomeUnknown]. Before resending a write, the caller must check whether it was applied.
 func Unanswered(err error) bool { return Transient(err) || errors.Is(err, ErrOutcomeUnknown) }

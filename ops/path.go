@@ -6,8 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// CheckPath checks a path by the rules of Apache ZooKeeper: absolute, no empty, "." or ".." name, no trailing
-// slash, no control characters, no characters beyond the basic plane or in its private and special ranges.
+// CheckPath returns an error matching [ErrBadPath] if Apache ZooKeeper would reject path. A valid path is
+// absolute, has no trailing slash, and has no empty, "." or ".." component. It contains no control
+// characters, nothing in U+D800 to U+F8FF, and nothing from U+FFF0 up.
 func CheckPath(path string) error {
 	if err := checkPath(path); err != nil {
 		return fmt.Errorf("%w: %w", ErrBadPath, err)
@@ -71,7 +72,7 @@ func Base(path string) string {
 // Absolute returns the server-side path, which is path prefixed with the session's chroot.
 func (c *Conn) Absolute(path string) string { return addChroot(c.cfg.Chroot, path) }
 
-// addChroot adds chroot, which is "" or a path, to path.
+// addChroot prefixes path with chroot, which is "" if there is no chroot.
 func addChroot(chroot, path string) string {
 	switch {
 	case chroot == "":

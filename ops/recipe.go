@@ -25,8 +25,8 @@ func (c *Conn) Recipe(paths ...string) *Recipe {
 	return &Recipe{c, scope}
 }
 
-// Beside returns a Recipe that also covers the subtrees at roots. They lie outside the recipe's first path,
-// but inherit its ACL.
+// Beside returns a copy of r for a recipe that also stores znodes outside its own path, for example in a
+// sibling znode. Znodes created at or below roots inherit the ACL of the recipe's first path.
 func (r *Recipe) Beside(roots ...string) *Recipe {
 	scope := &recipeScope{paths: r.scope.paths}
 	for _, root := range roots {

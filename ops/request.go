@@ -12,8 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// MaxRequest is the maximum length of a request in bytes, unless the servers have another jute.maxbuffer. A
-// server closes the connection of a client that sends a longer one.
+// MaxRequest is the default value of jute.maxbuffer, the maximum length of a request in bytes. A server
+// closes the connection of a client that exceeds the limit.
 const MaxRequest = wire.DefaultMaxFrame
 
 // A request may be retried after these errors, and after a busyError.
@@ -25,7 +25,7 @@ var (
 // request describes an operation to send to a server.
 type request struct {
 	op    wire.Op
-	path  string // for the trace
+	path  string // used only in Config.Trace output
 	body  wire.Record
 	watch *watcher // the watch that the request sets, or nil
 }
@@ -38,9 +38,9 @@ type call struct {
 	encoded       []byte      // for writes, the frame bytes after the xid
 	xid           int32
 	end           int           // end offset of this call's frame in the send buffer
-	began         time.Time     // for the trace
+	began         time.Time     // for measuring the round-trip time
 	sent          time.Duration // MonotonicNow at the time of sending
-	err           error         // why it was not sent
+	err           error         // why the request was not sent, or the simulated error in a dry run
 	closesSession bool          // pipelined with a closeSession request
 	zxid          int64         // from the reply header
 	done          chan outcome
@@ -49,6 +49,7 @@ type call struct {
 	dryRunReply []byte // simulated reply to a dry-run write
 }
 
+// callOutcome is the server's reply to a call, or the error that prevented a reply.
 type outcome struct {
 	code wire.Code
 	zxid int64
@@ -56,7 +57,8 @@ type outcome struct {
 	err  error
 }
 
-// isWriteOp reports whether op changes znodes. Sync does not, although it goes through the log.
+// isWriteOp reports whether op changes znodes. Unlike [wire.Op.IsWrite], it is false for sync and
+// closeSession.
 func isWriteOp(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession
 }
@@ -85,7 +87,7 @@ func (c *Conn) do(ctx context.Context, r request) (body []byte, err error) {
 	return body, err
 }
 
-// minRoundTrip sends a request on this connection and waits for its reply.
+// roundTrip sends a request on this connection and waits for its reply.
 func (s *zkTransport) roundTrip(ctx context.Context, r request) ([]byte, error) {
 	return s.send(ctx, r)[0].receive(ctx)
 }
@@ -216,7 +218,8 @@ func (k *call) wait(ctx context.Context) outcome {
 	}
 }
 
-// interpret turns an outcome into the result for the caller.
+// handleOutcome converts the outcome of a call into the reply body or error for the caller. It also updates
+// the session's state, such as the known server features and the bound on the session's expiry.
 func (k *call) interpret(out outcome) ([]byte, error) {
 	k.recordOpSupport(out)
 	write := isWriteOp(k.op)
@@ -271,7 +274,7 @@ func (c *Conn) completeCall(xid int32, out outcome) {
 	k.done <- out
 }
 
-// trace writes a line about a call. The line contains the quoted path, but no values.
+// trace logs the call to Config.Trace. The line contains the quoted path, but no values.
 func (k *call) trace(err error) {
 	w := k.s.c.cfg.Trace
 	if w == nil || k.op == wire.OpCloseSession {

@@ -7,9 +7,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// dryRunRecorder simulates the server's replies to writes during a dry run. Znode writes succeed, unless they
-// begin by creating a znode that already exists or has no parent. Callers rely on those two errors to learn
-// which znodes they must create. Reads go to the real servers and do not reflect recorded writes.
+// dryRunRecorder simulates the server's replies to writes during a dry run. All znode writes succeed, with
+// one exception: a create, alone or as the first operation of a transaction, fails if the znode exists or its
+// parent does not. Callers rely on those two errors to learn which znodes they must create. Reads go to the
+// real servers and do not reflect recorded writes.
 type dryRunRecorder struct {
 	c   *Conn
 	log *dryrun.Log
@@ -108,7 +109,7 @@ func (r dryRunRecorder) checkCreate(ctx context.Context, path string) (wire.Code
 		return wire.CodeNodeExists, nil
 	case r.isCreated(parent):
 		return wire.CodeOK, nil
-	case parent != "/" && r.isVisible(parent): // znodes above the chroot are never logged
+	case parent != "/" && r.isVisible(parent): // a create above the chroot would not be in the log, so assume that such a parent exists
 		if exists, err := r.c.isPresent(ctx, parent); !exists {
 			return wire.CodeNoNode, err
 		}

@@ -33,7 +33,7 @@ func FenceAt(ctx context.Context, servers []string, node string, held func(conte
 	return context.WithValue(ctx, fenceKey{}, append(slices.Clip(fences(ctx)), fenceLock{node, servers, held}))
 }
 
-// fenceLock is a lock that must be held for writes to succeed. Fence sets only node.
+// fenceLock is a lock that must be held for writes to succeed. servers and isHeld are set only by FenceAt.
 type fenceLock struct {
 	node    string
 	servers []string
@@ -115,7 +115,7 @@ func (w *wireRequest) unwrapReply(reply []byte) ([]byte, error) {
 	d := wire.NewDecoder(reply)
 	for _, n := range w.locks {
 		switch code := decodeResultCode(&d); code {
-		case wire.CodeOK, wire.CodeRuntimeInconsistency: // it exists, or was not checked
+		case wire.CodeOK, wire.CodeRuntimeInconsistency: // the lock znode exists, or an earlier failure skipped the check
 		case wire.CodeNoNode:
 			return nil, fmt.Errorf("%w: %s is gone", ErrFenced, n)
 		default:
@@ -139,8 +139,9 @@ func decodeResultCode(d *wire.Decoder) wire.Code {
 	return wire.CodeOK
 }
 
-// fencedMulti is the body of a multi: the checks, then the write. Inside a multi, a request has the same encoding
-// as alone, and the operations of another multi can be appended.
+// fencedMulti is the body of a multi request that checks the lock znodes and then performs a write. The
+// write's own encoding can be reused: a request is encoded the same way inside a multi, and if the write is
+// itself a multi, its operations simply follow the checks.
 type fencedMulti struct {
 	checks []wire.CheckRequest
 	op     wire.Op

@@ -77,9 +77,9 @@ func (c *Conn) multiThenGet(ctx context.Context, ops []wire.MultiOp, path string
 // CreateThenRead creates znodes in one transaction, then reads the children of the paths in lists and the
 // data of the paths in values, all in one round trip. The read results are returned in that order.
 //
-// If there are several creates and the server type has not been detected yet, create2 is downgraded to create
-// to avoid waiting for the detection. The servers then return no Stat. Czxid is still filled in if the Pzxid
-// of a parent in lists confirms it.
+// Not all servers support create2, and finding out costs a round trip. If there are several creates and the
+// server type is still unknown, plain create is used instead, which returns no Stat. The results then contain
+// only a Czxid, and only if the Pzxid of a parent in lists confirms it.
 //
 // Most programs want [Recipe.Multi].
 func (r *Recipe) CreateThenRead(ctx context.Context, creates []wire.MultiOp, lists, values []string) ([]wire.MultiResult, []Found, error) {
@@ -102,8 +102,8 @@ type followUp struct {
 	watch         *watcher // optional; allowed only if there is a single read
 }
 
-// multiThen applies a transaction and then reads znodes. A server answers in order, so the reads see the
-// transaction. With plainCreate, its only operation is sent as a request of its own.
+// multiThenRead applies a transaction and then reads znodes. A server answers in order, so the reads see the
+// transaction. If plainCreate is set, ops must be a single create, which is sent without a multi around it.
 func (c *Conn) multiThen(ctx context.Context, ops []wire.MultiOp, plainCreate bool, then followUp) ([]wire.MultiResult, []Found, error) {
 	if err := checkOps(ops); err != nil {
 		return nil, nil, err

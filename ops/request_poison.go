@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// smallWrite is a length in bytes that every usable jute.maxbuffer allows.
+// safeWriteBytes is a request size that is too small to exceed any practical jute.maxbuffer.
 const smallWrite = 1 << 10
 
 // poisonWriteError returns the error for a write that keeps breaking the connection. It is not [Transient],
@@ -24,12 +24,14 @@ func poisonWriteError(length int) error {
 	return errtext.New(session.ErrCutAtWrite, "the connection was lost %d times at this write of %d bytes%s", maxFailedAtServer, length, suspicion)
 }
 
-// maxPoisonWrites bounds the table, which would otherwise accumulate writes that are never retried.
+// maxPoisonWrites bounds the size of the disconnects map, which would otherwise accumulate writes that are
+// never retried.
 const maxPoisonWrites = 4096
 
-// poisonWrites counts the connections lost during each distinct write. Recipes resend an unanswered write
-// after checking that it was not applied. If the write itself makes servers drop the connection, they would
-// retry forever without this limit.
+// poisonWriteDetector detects poison writes: writes that make the server drop the connection every time, for
+// example because they exceed jute.maxbuffer. Recipes resend an unanswered write after checking that it was
+// not applied, so they would retry such a write forever. The detector counts the connections lost during each
+// distinct write, and rejects the write when the count reaches a limit.
 type poisonWrites struct {
 	mu          sync.Mutex
 	disconnects map[uint32]disconnectCount // keyed by request checksum
@@ -37,7 +39,7 @@ type poisonWrites struct {
 
 type disconnectCount struct {
 	n    int
-	last int32 // zkTransport.number of the last connection counted
+	last int32 // connNumber of the last connection counted, so that each counts once
 }
 
 // admit rejects a write during which too many connections were lost. It then resets the count, so a later
@@ -56,7 +58,8 @@ func (h *poisonWrites) admit(k *call) error {
 	return poisonWriteError(len(k.encoded))
 }
 
-// recordOutcome records the outcome of a write.
+// recordOutcome increments a write's count if the connection was lost, and resets it if the write got a
+// reply.
 func (h *poisonWrites) recordOutcome(k *call, out outcome) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

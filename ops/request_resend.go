@@ -47,7 +47,7 @@ func (a *retryBudget) wait(ctx context.Context, c *Conn, err error) error {
 		if a.disconnects >= maxDisconnects {
 			return errTooManyDisconnects
 		}
-		return nil // reconnectLimiter already delays the next connection
+		return nil // no backoff is needed: reconnectLimiter already delays the next connection
 	}
 	if a.busySince.IsZero() {
 		a.busySince = time.Now()

@@ -14,8 +14,8 @@ import (
 
 const setACLAgain hints.Hint = "the ACL of {path} has just changed, and a new znode keeps the old one: {reason}; run `zooctl acl set -r {path} ENTRY` again"
 
-// submission is a transaction and the reads pipelined after it. Every create goes through a submission, so
-// that default ACLs are always applied. Its paths include the chroot.
+// txnWithReads is a transaction and the reads pipelined after it. Every create is sent this way, so that
+// default ACLs are always applied. Its paths include the chroot.
 type submission struct {
 	txn             []wire.MultiOp
 	plainCreatePath string // if set, txn is one create, sent without a multi and traced with this path
@@ -26,7 +26,9 @@ type submission struct {
 	replies []outcome // one for each read
 }
 
-// submit sends a submission and stores the replies.
+// submit assigns default ACLs to the new znodes in s, sends the transaction and its reads, and stores the
+// replies in s. If a default was based on a cached or assumed ACL, submit rereads that ACL in the same round
+// trip, and corrects the new znodes if it differs.
 func (c *Conn) submit(ctx context.Context, s *submission) error {
 	plain := ctx.Value(recipeKey{}) == nil && !c.hasACLSetting()
 	if plain || c.cfg.ReadOnly || dryrun.From(ctx) != nil || !slices.ContainsFunc(s.txn, lacksACL) {
@@ -59,8 +61,8 @@ func (c *Conn) submit(ctx context.Context, s *submission) error {
 	return nil
 }
 
-// exchange sends a transaction and reads in one write. A server answers in order, so the reads see the
-// transaction.
+// sendTxnAndReads pipelines txn and reads in one socket write, and stores the replies in s. A server answers
+// in order, so the reads see the transaction.
 func (c *Conn) exchange(ctx context.Context, s *submission, txn []wire.MultiOp, reads []request) error {
 	first := request{op: wire.OpMulti, body: &wire.MultiRequest{Ops: txn}}
 	if s.plainCreatePath != "" {
@@ -108,8 +110,8 @@ func decodeResults(op wire.Op, reply []byte) ([]wire.MultiResult, error) {
 	return []wire.MultiResult{{Op: op, Path: made.Path, Stat: stat}}, err
 }
 
-// recordReplies stores the ACLs read for a.verify. It reports whether any differs from the ACL that was
-// assumed.
+// recordReplies stores the ACLs read for a.pathsToVerify. It reports whether any differs from the ACL that
+// was assumed.
 func (a *aclResolver) recordReplies(replies []outcome) (changed bool) {
 	for i, path := range a.verify {
 		found, err := a.c.pathACLOf(replies[i].body, replies[i].err)

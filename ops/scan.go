@@ -85,15 +85,16 @@ func (c *Conn) ScanSome(ctx context.Context, root string, opts ScanOptions, choo
 // is read while the caller processes the previous one.
 const (
 	readAheadZnodes = 4000
-	readAheadNames  = 16000 // higher limit for names only, as each batch starts slowly to sample list sizes
+	readAheadNames  = 16000 // used instead if the scan reads only names; higher because each batch starts slowly to sample list sizes
 	readAheadBytes  = 8 << 20
 	initialCost     = readAheadBytes / 240 // assumed znode size for a level that has not been read yet
-	costDecay       = 256                  // roughly how many small znodes it takes to forget a large one
+	costDecay       = 256                  // each znode lowers the size estimate by at most 1/sizeDecayDivisor
 
 	pendingBytes = 250 // memory of a znode that was read, besides its path and data
 )
 
-// pendingZnode is a znode that is still to be visited. Most have not been read, and need little memory.
+// pendingZnode is a znode that the scan has discovered but not yet yielded. It needs little memory until it
+// is read.
 type pendingZnode struct {
 	path  string
 	depth int
@@ -131,7 +132,7 @@ func (s *scan) run(ctx context.Context, batches chan<- []*Visit) error {
 	return nil
 }
 
-// popReady takes the znodes that can be visited, up to the next one that has not been read.
+// popReady pops znodes off the stack until it reaches an unread znode. It returns those that still exist.
 func (s *scan) popReady() ([]*Visit, error) {
 	first := len(s.waiting)
 	for first > 0 && s.waiting[first-1].visit != nil {
@@ -151,7 +152,8 @@ func (s *scan) popReady() ([]*Visit, error) {
 	return batch, nil
 }
 
-// cost returns the expected number of bytes for a znode of a level. Znodes of one level are usually similar.
+// estimatedSize returns the expected memory use in bytes of a znode at depth. Znodes at the same depth are
+// usually similar.
 func (s *scan) cost(depth int) int {
 	if depth < len(s.costs) {
 		return s.costs[depth]
@@ -168,7 +170,8 @@ func (s *scan) updateCost(depth, bytes int) {
 	s.costs[depth] = max(bytes, s.costs[depth]-s.costs[depth]/costDecay)
 }
 
-// advance reads the next znodes and adds their children.
+// readAhead reads a batch of znodes from the top of the stack, and inserts each znode's children so that they
+// are visited right after it.
 func (s *scan) advance(ctx context.Context) error {
 	pace := pacerOf(ctx)
 	maxCount := readAheadNames

@@ -8,11 +8,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fill reads the given znodes and returns them in the same order. If the values take too much memory, it
-// leaves some znodes out, but never the first.
+// readZnodes reads the fields that s.opts selects, and returns the znodes in the same order. If the values
+// take too much memory, it leaves some znodes for a later call, but never the first.
 func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err error) {
 	r := bulkReader{c: s.c}
-	if s.opts.ACL { // first, because its Stat gives the size of the value
+	if s.opts.ACL { // read ACLs first, because the Stat in the reply gives the size of the value
 		if err := r.readEach(ctx, all, wire.OpGetACL); err != nil {
 			return nil, err
 		}
@@ -45,10 +45,10 @@ func (s *scan) fill(ctx context.Context, all []*Visit) (filled []*Visit, err err
 	return all, nil
 }
 
-// A multiRead gets the Stat only with the value, which is still cheaper than a request for each znode if the
-// values are small.
+// multiRead does not support exists, so it can fetch a Stat only together with the value. If the values are
+// small, that is still cheaper than one exists request per znode.
 const (
-	smallValueBytes = 2 << 10 // on average
+	smallValueBytes = 2 << 10 // largest mean value size for which multiRead is used
 	minSizeSamples  = 200     // minimum sample for predicting the next value sizes
 )
 

@@ -8,9 +8,10 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// Glob returns the paths that match a pattern, sorted. "*", "?", "[a-z]" and "[!a-z]" match within a name, as in
-// sh; a part "**" matches any number of levels. If a znode has the pattern as its path, it is the only match.
-// If some znodes cannot be listed, the error is of the type [Failures].
+// Glob returns the paths that match a pattern, sorted. "*", "?", "[a-z]" and "[!a-z]" match within one path
+// component, as in sh. A "**" component matches any number of levels. If a znode's path is literally equal to
+// the pattern, it is the only match. If some znodes cannot be listed, Glob returns the other matches and
+// [Failures].
 func (c *Conn) Glob(ctx context.Context, text string) ([]string, error) {
 	if !pattern.HasMeta(text) || text[0] != '/' {
 		return []string{text}, nil
@@ -53,7 +54,7 @@ type glob struct {
 	failures Failures
 }
 
-// children returns the children of parents that match a part of the pattern.
+// matchChildren returns the children of parents whose names match one pattern component.
 func (g *glob) children(ctx context.Context, parents []string, part pattern.Name) ([]string, error) {
 	var found []string
 	for _, parent := range parents {
@@ -75,7 +76,7 @@ func (g *glob) children(ctx context.Context, parents []string, part pattern.Name
 	return found, nil
 }
 
-// below returns all znodes below tops, and tops too if included is set.
+// descendants returns all znodes below roots. If includeRoots is set, it also returns the roots.
 func (g *glob) below(ctx context.Context, tops []string, included bool) ([]string, error) {
 	var found []string
 	seen := make(map[string]bool) // with several "**", a path can be found twice

@@ -10,7 +10,7 @@ import (
 type Entry struct {
 	Path     string   `json:"path" yaml:"path"`
 	Name     string   `json:"name" yaml:"name"`
-	Stat     *Stat    `json:"stat,omitempty" yaml:"stat,omitempty"` // only on request, and if it could be read
+	Stat     *Stat    `json:"stat,omitempty" yaml:"stat,omitempty"` // nil if it was not requested or could not be read
 	Children []*Entry `json:"-" yaml:"-"`                           // set only when a subtree is walked
 }
 
@@ -20,9 +20,9 @@ type WalkOptions struct {
 	Depth int  // maximum levels below the root; 0 means no limit
 }
 
-// Walk reads the subtree at root, sorted by name. It skips znodes that are deleted during the walk, but root
-// must exist. If some znodes may not be read, the error is of the type [Failures], and the Entry contains all
-// others.
+// Walk reads the subtree at root into a tree of entries, with children sorted by name. It skips znodes that
+// are deleted during the walk, but root must exist. If some znodes cannot be read, Walk returns the rest of
+// the tree and [Failures].
 func (c *Conn) Walk(ctx context.Context, root string, opts WalkOptions) (*Entry, error) {
 	var failures Failures
 	var above []*Entry // stack of the last znode and its ancestors
@@ -56,7 +56,7 @@ func (e *Entry) flatTo(all []Entry) []Entry {
 	return all
 }
 
-// ListOptions selects the znodes of List.
+// ListOptions configures [Conn.List].
 type ListOptions struct {
 	Recursive bool // the whole subtree, parents before children
 	Long      bool // with the Stat of each znode

@@ -12,8 +12,8 @@ import (
 	"strconv"
 )
 
-// AdminCommand runs a read-only command on the AdminServer of a ZooKeeper server, and returns the JSON object
-// of the answer. An error in the answer is returned as an error.
+// AdminCommand runs a read-only command on a ZooKeeper server's AdminServer and returns the JSON response. It
+// fails if the response's "error" field is set.
 func AdminCommand(ctx context.Context, server string, port int, command string) (json.RawMessage, error) {
 	text, err := Page(ctx, server, port, "/commands/"+url.PathEscape(command))
 	if err != nil {

@@ -32,8 +32,8 @@ type Client struct {
 	MaxLatency  time.Duration
 }
 
-// Clients returns the client address of each session, by session id. It asks every server in the configuration
-// of the Conn, as [AskClients] does. The error is [ErrClientsUnavailable] if no server lists its clients.
+// Clients returns the client address of each session, keyed by session ID. It calls [AskClients] for every
+// server in [Config.Servers], and fails with [ErrClientsUnavailable] only if all of those calls fail.
 func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, error) {
 	all := make(map[int64]string)
 	var reason error
@@ -70,7 +70,7 @@ func (c *Conn) Clients(ctx context.Context, adminPort int) (map[int64]string, er
 func AskClients(ctx context.Context, server string, secure *TLS, adminPort int) ([]Client, error) {
 	text, err := FourLetterWord(ctx, server, secure, "cons")
 	if err == nil {
-		if all := parseCons(text); len(all) > 0 { // the list includes this connection
+		if all := parseCons(text); len(all) > 0 { // a valid list is never empty, because it includes this connection
 			return all, nil
 		}
 		err = errors.New(strings.TrimSpace(text[:min(len(text), 200)]))
@@ -133,7 +133,7 @@ func parseClient(address, fields string) Client {
 	return c
 }
 
-// parseConnections parses the answer of an AdminServer.
+// parseConnections parses the response to the AdminServer's "connections" command.
 func parseConnections(answer []byte) ([]Client, error) {
 	type connection struct {
 		Address     string  `json:"remote_socket_address"`

@@ -27,11 +27,12 @@ var (
 )
 
 const (
-	// tlsAlert is the start of a TLS alert.
+	// tlsAlertPrefix is the first two bytes of a TLS alert record, which a TLS port may send in reply to
+	// plaintext.
 	tlsAlert = 0x1503
 	// diagnosisTimeout limits each diagnostic probe of a server.
 	diagnosisTimeout = time.Second
-	maxSrvrResponse  = 4 << 10 // maximum length of the answer to a four-letter word, in bytes
+	maxSrvrResponse  = 4 << 10 // maximum bytes to read of a srvr response
 )
 
 // diagnoseClose finds the reason why a server has closed the connection instead of opening a session. Apache
@@ -46,7 +47,8 @@ func (f *serverSearch) diagnoseClose(a *connectAttempt) error {
 		if secure == nil && speaksTLS(f.ctx, a.addr) {
 			return ErrNeedsTLS
 		}
-		// A server that stops or restarts closes its connections too, but then refuses or answers the next one.
+		// Probe again to distinguish a connection limit from a restart. A stopping server also closes
+		// connections, but the next connection is then either refused or answered.
 		ctx, cancel := context.WithTimeout(f.ctx, diagnosisTimeout)
 		defer cancel()
 		var err error

@@ -21,7 +21,7 @@ const (
 	keeperVersion  = keeperRoot + "/api_version"
 	keeperFlags    = keeperRoot + "/feature_flags"
 
-	keeperMultiRead = 0x40 // in the first byte of keeperFlags
+	keeperMultiRead = 0x40 // the bit in the first byte of feature_flags that indicates multiRead support
 )
 
 // addedIn maps each operation that ZooKeeper 3.4 lacks to the minor version of the 3.x release that added it.
@@ -74,12 +74,13 @@ func newServerFeatures() *serverFeatures {
 	return a
 }
 
-// lastReplaced is the last session of this process that its servers could not resume.
+// lastUnresumedSession is the most recent Conn in this process for which a server opened a new session
+// instead of resuming the existing one.
 var lastReplaced atomic.Pointer[Conn]
 
-// inherit copies the feature state from lastReplaced if that session used the same servers. On servers that
-// cannot resume sessions, every connection loss also loses the session, so no single session would reach
-// unsupportedAfterDisconnects.
+// inheritFromLastSession copies the feature state from lastUnresumedSession if that session used the same
+// servers. On servers that cannot resume sessions, every connection loss also loses the session, so no single
+// session would reach unsupportedAfterDisconnects.
 func (a *serverFeatures) inherit(servers []string) {
 	last := lastReplaced.Load()
 	if last == nil || !slices.Equal(last.cfg.Servers, servers) {
@@ -141,8 +142,9 @@ func (c *Conn) serverKind(ctx context.Context) (serverKind, error) {
 	return c.features.knownKind(), err
 }
 
-// DetectServers finds out which kind of server the session uses, unless that is known. Operations do this when
-// they need to, so a failure is not reported. Running it concurrently with another request saves a round trip.
+// DetectServers determines the server implementation and caches the result. Calling it is optional, but
+// running it concurrently with another request saves a round trip later. Errors are ignored, because any
+// operation that needs the result repeats the detection.
 func (c *Conn) DetectServers(ctx context.Context) { _, _ = c.serverKind(ctx) }
 
 // IsClickHouseKeeper reports whether the servers are known to be ClickHouse Keeper. It sends no request, so
@@ -225,8 +227,8 @@ func (k *call) recordOpSupport(out outcome) {
 	if addedIn[op] == 0 {
 		return
 	}
-	// For a 3.5 operation this code does not reveal the version: servers also return it if the feature is
-	// disabled.
+	// For an operation added in 3.5, CodeUnimplemented does not reveal the server version: newer servers also
+	// return it if the feature is disabled.
 	refused := out.code == wire.CodeUnimplemented && addedIn[op] > 5
 	if refused {
 		k.s.hitUnsupportedOp.Store(true)

@@ -27,9 +27,9 @@ const (
 	notAllowed = "is not executed because it is not in the whitelist"
 )
 
-// FourLetterWord sends a four-letter word to a server and returns the answer. The error is [ErrWordNotAllowed] or
-// [ErrNoQuorum] if the server answers that. After other errors, it also returns the part of the answer that
-// was read.
+// FourLetterWord sends a four-letter word to a server and returns the response. It fails with
+// [ErrWordNotAllowed] if the server rejects the word, and with [ErrNoQuorum] if the server is not serving
+// requests. After other errors, it also returns any partial response.
 func FourLetterWord(ctx context.Context, server string, secure *TLS, word string) (string, error) {
 	secure = reloaderFor(secure, nil).read(nil).tls
 	text, err := sendFourLetterWord(ctx, server, server, secure, word, maxAdminResponse)
@@ -46,7 +46,8 @@ func FourLetterWord(ctx context.Context, server string, secure *TLS, word string
 	return text, err
 }
 
-// sendFourLetterWord sends a word to an address of a server, and reads at most limit bytes of the answer.
+// sendFourLetterWord sends word to addr and reads at most limit bytes of the response. server is the
+// configured host:port, used to verify the TLS certificate.
 func sendFourLetterWord(ctx context.Context, server, addr string, secure *TLS, word string, limit int64) (string, error) {
 	conn, err := dialTCP(ctx, addr)
 	if err != nil {

@@ -13,15 +13,16 @@ import (
 // DefaultPort is the client port of a ZooKeeper server.
 const DefaultPort = "2181"
 
-// errCredentials does not quote the input, which may contain a password.
+// errCredentialsInAddress rejects an address of the form USER:PASSWORD@HOST. It does not quote the address,
+// so that the password is not leaked.
 var errCredentials = errors.New("a server's address holds no user and no password: --auth adds an identity to the session")
 
-// ParseServers parses a connection string like ZooKeeper's clients: HOST[:PORT],…[/chroot]. The chroot is ""
-// if there is none.
+// ParseServers parses a ZooKeeper connection string: HOST[:PORT],…[/chroot]. The returned chroot is "" if
+// there is none.
 //
-// It also accepts forms of other programs: a semicolon between servers, a leading zk://, and the chroot after
-// every server. A chroot after only some of the servers is an error, since clients with another order of the
-// servers would use other znodes.
+// It also accepts variants that other programs use: semicolons between servers, a leading zk://, and a chroot
+// repeated after every server. A chroot after an earlier server must also follow the last server. Otherwise,
+// clients that list the servers in a different order would use different znodes.
 func ParseServers(s string) (servers []string, chroot string, err error) {
 	parts := strings.Split(strings.ReplaceAll(s, ";", ","), ",")
 	roots := make([]string, len(parts))

@@ -40,8 +40,9 @@ func (c *Conn) awaitQuorum() {
 	}
 }
 
-// refusesAsReadOnly reports whether frame, the answer to a connect request, is the error of a read-only server. Since
-// Apache ZooKeeper 3.7 such a server opens only local sessions.
+// isReadOnlyRejection reports whether frame, the reply to a connect request, is a rejection from a server in
+// read-only mode. Since Apache ZooKeeper 3.7, such a server rejects clients unless local sessions are
+// enabled.
 func refusesAsReadOnly(frame []byte) bool {
 	var h wire.ReplyHeader
 	return decode(frame, &h) == nil && h.Err == wire.CodeNotReadOnly

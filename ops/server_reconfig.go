@@ -11,22 +11,22 @@ import (
 // ErrReconfigDisabled means that reconfigEnabled is not set on the servers.
 var ErrReconfigDisabled = errors.New("the servers allow no reconfiguration: it takes reconfigEnabled=true in zoo.cfg")
 
-// reconfigErrors are the errors with a special meaning for reconfig.
+// reconfigErrors maps the reply codes that are specific to reconfig to the errors that callers see.
 var reconfigErrors = map[wire.Code]error{
 	wire.CodeReconfigDisabled:   ErrReconfigDisabled,
 	wire.CodeNewConfigNoQuorum:  fmt.Errorf("%w: %w", ErrTimeout, wire.CodeNewConfigNoQuorum),
 	wire.CodeReconfigInProgress: fmt.Errorf("%w: %w", ErrTimeout, wire.CodeReconfigInProgress),
 }
 
-// Reconfig changes the servers of the ensemble. joining lists servers to add or replace, each as
-// "server.4=host:2888:3888;2181"; leaving lists the numbers of servers to remove. It fails with
-// [ErrBadVersion] if version is not the current version of the configuration. It returns the new
-// configuration.
+// Reconfig changes the ensemble's membership incrementally, and returns the new configuration. joining lists
+// servers to add or replace, each as "server.4=host:2888:3888;2181". leaving lists the IDs of servers to
+// remove. Reconfig fails with [ErrBadVersion] if version is not the current configuration version.
 func (c *Conn) Reconfig(ctx context.Context, joining, leaving string, version int64) (string, error) {
 	return c.reconfig(ctx, &wire.ReconfigRequest{Joining: joining, Leaving: leaving, Config: version})
 }
 
-// ReplaceMembers is [Conn.Reconfig] for a whole configuration: its servers, groups and weights, separated by commas.
+// ReplaceMembers is like [Conn.Reconfig], but replaces the whole configuration. members contains the server,
+// group and weight lines, separated by commas.
 func (c *Conn) ReplaceMembers(ctx context.Context, members string, version int64) (string, error) {
 	return c.reconfig(ctx, &wire.ReconfigRequest{NewMembers: members, Config: version})
 }

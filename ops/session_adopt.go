@@ -78,7 +78,8 @@ func (s *zkTransport) adopt(a *connectAttempt) error {
 	return nil
 }
 
-// firstRequests returns the frames that precede all others on a connection: identities, then watches.
+// restoreRequests returns the frames that must be sent first on a new connection: the auth requests, and then
+// the setWatches requests that restore the session's watches.
 func (s *zkTransport) firstRequests() []byte {
 	var frames []byte
 	for _, id := range s.c.auth() {

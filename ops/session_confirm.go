@@ -37,9 +37,10 @@ func (c *Conn) SuspectAfter() time.Duration { return c.confirmed.Budget().Suspec
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Steady() bool { return c.confirmed.Steady(MonotonicNow()) }
 
-// ConfirmIn returns the time until [Conn.Confirm] is due. It is negative if that time has passed.
+// ConfirmIn returns the time until the next heartbeat should be sent with [Conn.Confirm]. It is negative if
+// the heartbeat is overdue.
 //
-// Most programs want package recipes/lease, which is built on it.
+// Most programs should use package recipes/lease instead.
 func (c *Conn) ConfirmIn() time.Duration {
 	now := MonotonicNow()
 	return c.confirmed.Due(now) - now
@@ -51,7 +52,7 @@ func (c *Conn) ConfirmIn() time.Duration {
 //
 // Most programs should use package recipes/lease instead.
 func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
-	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() { // below that, observers make no difference
+	if c.Elapsed() >= (leasetime.Budget{Timeout: c.SessionTimeout()}).ReportDelay() { // until this much time has passed, Elapsed is the same with or without observers
 		c.findObservers(ctx)
 	}
 	checks := make([]wire.MultiOp, len(nodes))
@@ -62,8 +63,9 @@ func (c *Conn) Confirm(ctx context.Context, nodes ...string) error {
 	return err
 }
 
-// findObservers reads whether the ensemble has observers, once for each connection, because servers may be
-// added. If the list cannot be read, it assumes that there are some.
+// detectObservers checks whether the ensemble has observers, through which the leader learns of session
+// activity later. It checks once per connection, because the membership may change. If the session may not
+// read the configuration, it makes the safe assumption that there are observers.
 func (c *Conn) findObservers(ctx context.Context) {
 	c.mu.Lock()
 	live := c.live

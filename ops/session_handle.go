@@ -22,13 +22,13 @@ type SessionHandle struct {
 	Timeout  time.Duration
 	TLS      *TLS `json:",omitempty"`
 
-	// Servers may require an identity on every connection.
+	// The session's credentials are included because servers may require authentication on every connection.
 	SASL     []Auth `json:",omitempty"`
 	Auth     []Auth `json:",omitempty"` // identities other than SASL
 	Kerberos []byte `json:",omitempty"` // the settings and the tickets, in a private format
 }
 
-// SessionHandle returns the handle of this session.
+// SessionHandle returns a handle with which another process can close this session.
 func (c *Conn) SessionHandle() SessionHandle {
 	t := SessionHandle{Servers: c.cfg.Servers, Session: c.SessionID(), Password: c.Password(), Timeout: c.SessionTimeout(), TLS: c.reloader.lastAccepted().tls}
 	for _, id := range c.auth() {
@@ -87,7 +87,7 @@ func (c *Conn) EndPrevious(ctx context.Context, previous *Conn) error {
 
 var errNotResumed = errtext.New(ErrUnsupported, "the servers cannot resume a session, so it cannot be closed and will expire after its timeout")
 
-// endTimeout limits the attempt at one server.
+// closeAttemptTimeout limits each attempt of [SessionHandle.End] to close the session on one server.
 const endTimeout = 2 * time.Second
 
 func (t SessionHandle) endAt(ctx context.Context, server string, login *kerberos.Client) error {

@@ -6,8 +6,9 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// oneShotState is the state of a one-shot session; see [session.OneShot]. The Conn outlives such a session:
-// the next request, such as a retry after a lost reply, opens a new one. The fields are guarded by Conn.mu.
+// oneShotState is the state of a one-shot session: a session without ephemeral znodes or watches, which may
+// be closed early to save a round trip (see [session.OneShot]). The Conn outlives such a session. The next
+// request, such as a retry after a lost reply, opens a new session. The fields are guarded by Conn.mu.
 type oneShotState struct {
 	allowed  bool          // a request has been sent with a one-shot context
 	done     bool          // the first session is over; the second will not be replaced
@@ -56,7 +57,8 @@ func (c *Conn) usableTransport() *zkTransport {
 	return c.live
 }
 
-// awaitDemand waits after forgetSession until a request needs a new session. It returns false if the Conn ends first.
+// awaitSessionNeeded blocks after forgetSession until a request needs a new session. It returns false if the
+// Conn is closed first.
 func (c *Conn) awaitDemand() bool {
 	c.mu.Lock()
 	wanted := c.oneShot.wanted

@@ -9,8 +9,9 @@ import (
 // schedulePing sends a ping every heartbeat interval until the connection is closed. elapsed is the part of
 // the first interval that has already passed since the connect request.
 //
-// Leases are computed from answered requests, and go-zookeeper's pings are too infrequent for that. An idle
-// client would need many seconds, rather than a single write, to become [Conn.Steady].
+// The bound on the session's expiry (see [Conn.Elapsed]) is computed from answered requests, and
+// go-zookeeper's pings are too infrequent to keep it tight. Without the extra pings, an idle client would
+// need many seconds, rather than a single write, before [Conn.Steady] became true.
 func (s *zkTransport) schedulePing(elapsed time.Duration) {
 	interval := s.c.confirmed.Budget().Heartbeat() - elapsed
 	s.mu.Lock()
@@ -28,7 +29,8 @@ func (s *zkTransport) schedulePing(elapsed time.Duration) {
 	})
 }
 
-// minSilence keeps sessions with a short timeout from leaving a server that is merely busy.
+// minPingTimeout is the minimum wait for a ping reply before switching servers. It keeps sessions with a
+// short timeout from leaving a server that is merely busy.
 const minSilence = 5 * time.Second
 
 // isSilentTooLong reports whether an idle session should switch servers because its pings go unanswered, so

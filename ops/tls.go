@@ -38,7 +38,8 @@ type storedTLS struct {
 	RootsFrom, CertificateFrom *KeyStore `json:",omitempty"`
 }
 
-// MarshalJSON encodes t with the client's key, for another process.
+// MarshalJSON encodes t so that it can be passed to another process. The output includes the client's private
+// key.
 func (t *TLS) MarshalJSON() ([]byte, error) {
 	s := storedTLS{ServerName: t.ServerName, Versions: t.Versions, Ciphers: t.Ciphers, RootsFrom: t.RootsFrom, CertificateFrom: t.CertificateFrom}
 	for _, c := range t.Roots {
@@ -95,7 +96,7 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 	}
 	cfg := &tls.Config{
 		MinVersion: tls.VersionTLS12, ServerName: strings.Trim(name, "*"),
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection does it, and also reads common names
+		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies the certificate instead, and also accepts common names
 		VerifyConnection: func(s tls.ConnectionState) error {
 			return cmp.Or(t.verify(s.PeerCertificates, name), t.checkCipher(s.CipherSuite))
 		},
@@ -104,8 +105,8 @@ func (t *TLS) encrypt(ctx context.Context, conn net.Conn, server string) (net.Co
 		return nil, err
 	}
 	if t.Certificate != nil {
-		// A server lists the issuers that it accepts. Java omits issuers of unknown chains, so the certificate
-		// is sent without regard to the list.
+		// Always send the certificate. By default, crypto/tls sends it only if its issuer is in the server's
+		// list of accepted issuers, and a Java server's list may be incomplete.
 		cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return t.Certificate, nil }
 	}
 	secure := tls.Client(conn, cfg)
@@ -127,7 +128,7 @@ func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roo
 	if err != nil {
 		return nil, nil, err
 	}
-	chain = secure.(*tls.Conn).ConnectionState().PeerCertificates //nolint:errcheck // encrypt returns nothing else
+	chain = secure.(*tls.Conn).ConnectionState().PeerCertificates //nolint:errcheck // the connection is always a *tls.Conn
 	for _, root := range t.Roots {
 		if chain[len(chain)-1].CheckSignatureFrom(root) == nil {
 			roots = append(roots, root)
@@ -136,8 +137,9 @@ func (t *TLS) ServerCertificates(ctx context.Context, server string) (chain, roo
 	return chain, roots, nil
 }
 
-// verify checks the certificates of a server. Like Java, it accepts a common name if the certificate contains
-// no other name, which is the default of keytool.
+// verifyServerChain verifies a server's certificate chain and host name. Like Java, it falls back to the
+// common name if the certificate has no subject alternative names, because keytool creates such certificates
+// by default.
 func (t *TLS) verify(chain []*x509.Certificate, name string) error {
 	opts := x509.VerifyOptions{Intermediates: x509.NewCertPool()}
 	if t.Roots != nil {

@@ -9,7 +9,7 @@ import (
 
 var errTLSNegotiation = errors.New("client and server do not agree on a TLS version and cipher suite")
 
-// restrict restricts a handshake to the allowed versions and cipher suites.
+// applyVersionsAndCiphers limits cfg to the TLS versions and cipher suites that t allows.
 func (t *TLS) restrict(cfg *tls.Config) error {
 	versions := slices.DeleteFunc([]uint16{tls.VersionTLS12, tls.VersionTLS13}, func(v uint16) bool { return !t.allows(v) })
 	if len(versions) == 0 {

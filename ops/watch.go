@@ -14,8 +14,8 @@ type Event struct {
 	Err  error // set if the watch was cancelled by its context or by the end of the session
 }
 
-// GetW is Get with a channel that gets one event when the znode is changed or deleted. The watch survives the
-// loss of a connection, and ends with ctx.
+// GetW is like [Conn.Get], but also sets a watch. The channel receives one event when the znode is changed or
+// deleted. The watch survives reconnects, and is cancelled when ctx is done.
 func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Event, error) {
 	var r wire.GetDataResponse
 	events, err := c.watch(ctx, wire.OpGetData, path, &r)
@@ -25,8 +25,8 @@ func (c *Conn) GetW(ctx context.Context, path string) ([]byte, Stat, <-chan Even
 	return r.Data, statOf(&r.Stat), events, nil
 }
 
-// ExistsW is Exists with a channel that gets one event when the znode is created, changed or deleted. The watch
-// ends with ctx.
+// ExistsW is like [Conn.Exists], but also sets a watch. The channel receives one event when the znode is
+// created, changed or deleted. The watch is cancelled when ctx is done.
 func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Event, error) {
 	var s wire.Stat
 	events, err := c.watch(ctx, wire.OpExists, path, &s)
@@ -36,8 +36,8 @@ func (c *Conn) ExistsW(ctx context.Context, path string) (Stat, bool, <-chan Eve
 	return statOf(&s), err == nil, events, nil
 }
 
-// ChildrenW is Children with a channel that gets one event when a child is created or deleted, or the znode is
-// deleted. The watch ends with ctx.
+// ChildrenW is like [Conn.Children], but also sets a watch. The channel receives one event when a child is
+// created or deleted, or the znode is deleted. The watch is cancelled when ctx is done.
 func (c *Conn) ChildrenW(ctx context.Context, path string) ([]string, Stat, <-chan Event, error) {
 	var r childrenAndStat
 	events, err := c.watch(ctx, wire.OpGetChildren2, path, &r)

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// watchKind is one of the lists of a setWatches request.
+// watchKind distinguishes data, exists and child watches, which a setWatches request lists separately.
 type watchKind int
 
 const (
@@ -27,12 +27,12 @@ var eventKinds = map[wire.EventType]struct {
 	wire.EventNodeDeleted:         {"deleted", []watchKind{onCreation, onData, onChildren}},
 }
 
-// watcher waits for one event.
+// watcher is one caller's one-time watch.
 type watcher struct {
 	ctx        context.Context
 	path, full string // without and with the chroot
 	events     chan Event
-	stop       func() bool // detaches it from ctx
+	stop       func() bool // stops ctx from cancelling the watch
 	added      bool        // already registered in a watchTable
 }
 
@@ -41,8 +41,8 @@ type watchKey struct {
 	kind watchKind
 }
 
-// watchTable holds the one-time watches of a session. go-zookeeper has such a table, but can neither remove a
-// watch from it nor repeat a setWatches request that a server has throttled.
+// watchTable holds the one-time watches of a session. go-zookeeper's own table is not used, because the
+// library can neither remove a watch nor retry a throttled setWatches request.
 type watchTable struct {
 	mu    sync.Mutex
 	all   map[watchKey]map[*watcher]bool
@@ -98,7 +98,7 @@ func (t *watchTable) finish(key watchKey, w *watcher, e Event) {
 	w.events <- e
 }
 
-// fire passes an event of a server to its watchers.
+// fire delivers a watch event to the watchers that it triggers.
 func (t *watchTable) fire(e wire.WatcherEvent) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

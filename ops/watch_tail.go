@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ErrMissed means that a [Tail] has ended and reports no later changes.
+// ErrMissed means that a [Tail] has stopped reporting changes, because it was closed, lost its connection or
+// overflowed its buffer.
 var ErrMissed = errors.New("changes may have been missed")
 
 // Notice counts the watch events for one znode since the last call to [Tail.Take]. It does not contain the
@@ -132,13 +133,13 @@ func (t *Tail) setPersistentWatches(ctx context.Context) error {
 // having to reread child lists.
 func (t *Tail) Stays() bool { return t.persistent }
 
-// Mark is a point in the history of the ensemble.
+// Mark is a position in the ensemble's transaction history.
 type Mark struct {
 	Zxid int64
-	Time time.Time // when this client received it
+	Time time.Time // when this client received a reply with that zxid
 }
 
-// Wait returns when there are notices, or when the Tail has ended. It fails if ctx is done.
+// Wait blocks until there are notices, the Tail is closed or its connection is lost. It fails if ctx is done.
 func (t *Tail) Wait(ctx context.Context) error {
 	select {
 	case <-t.ended:
@@ -187,6 +188,7 @@ func (t *Tail) Take(ctx context.Context, pause time.Duration) ([]Notice, Mark, e
 	return all, seen, nil
 }
 
+// takeAfterEnd returns the result of Take for a Tail that was closed or has lost its connection.
 func (t *Tail) last() ([]Notice, Mark, error) {
 	seen := t.Seen()
 	t.mu.Lock()
@@ -215,11 +217,11 @@ func (t *Tail) Pending(path string) Notice {
 	return Notice{Path: path}
 }
 
-// wakeReader wakes the reader of the notices.
+// wakeReader unblocks a current or future call to Take or Wait.
 func (t *Tail) wakeReader() {
 	select {
 	case t.hasNotices <- struct{}{}:
-	default: // it is already awake
+	default: // a wake-up is already pending
 	}
 }
 
@@ -263,13 +265,13 @@ func (n *Notice) add(typ wire.EventType, zxid int64) {
 	n.Zxid = max(n.Zxid, zxid)
 }
 
-// covers reports whether a watch on root covers path.
+// pathCovers reports whether path is root or, if recursive is set, a descendant of root.
 func covers(root, path string, recursive bool) bool {
 	return path == root || (recursive && zpath.Below(path, root))
 }
 
-// Read reads znodes on the connection of the watch, and fails with [ErrMissed] if that is lost. On servers
-// without addWatch it sets a watch on each znode that it reads.
+// Read reads znodes over the Tail's connection, and fails with [ErrMissed] if that connection is lost. On
+// servers without persistent watches, it sets one-time watches on each znode that it reads.
 func (t *Tail) Read(ctx context.Context, paths []string, want Want) ([]Found, error) {
 	r := bulkReader{c: t.c, pinned: t.s}
 	return readPaced(ctx, paths, func(some []*Visit) error {

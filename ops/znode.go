@@ -13,7 +13,8 @@ const Any int32 = -1
 // decoder decodes a reply.
 type decoder interface{ Decode(*wire.Decoder) }
 
-// doAndDecode sends a request about path and decodes the reply into r, if r is not nil.
+// doAndDecode sends a request and decodes the reply into r, if r is not nil. Errors are labelled with the
+// operation name and path.
 func (c *Conn) doAndDecode(ctx context.Context, name string, op wire.Op, path string, req wire.Record, r decoder) error {
 	body, err := c.do(ctx, request{op: op, path: path, body: req})
 	if err == nil && r != nil {
@@ -28,7 +29,8 @@ func decode(body []byte, r decoder) error {
 	return d.Err()
 }
 
-// Get returns the data of a znode. It is nil for null data, but not for empty data.
+// Get returns the data of a znode. ZooKeeper distinguishes null from empty data: the result is nil only for
+// null.
 func (c *Conn) Get(ctx context.Context, path string) ([]byte, Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, Stat{}, wrapError("get", path, err)
@@ -78,7 +80,7 @@ func (c *Conn) Exists(ctx context.Context, path string) (Stat, bool, error) {
 	return s, err == nil, err
 }
 
-// Children returns the names of the children of a znode, in no order.
+// Children returns the names of a znode's children, unsorted.
 func (c *Conn) Children(ctx context.Context, path string) ([]string, Stat, error) {
 	if err := CheckPath(path); err != nil {
 		return nil, Stat{}, wrapError("ls", path, err)
@@ -99,7 +101,7 @@ func (r *childrenAndStat) Decode(d *wire.Decoder) {
 	r.stat.Decode(d)
 }
 
-// Sync waits until the server has applied all transactions that were committed before.
+// Sync waits until the connected server has applied all transactions that were committed before the call.
 func (c *Conn) Sync(ctx context.Context, path string) error {
 	if err := CheckPath(path); err != nil {
 		return wrapError("sync", path, err)

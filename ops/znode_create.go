@@ -51,7 +51,8 @@ func (o CreateOptions) Check() error {
 	return nil
 }
 
-// badFlags marks a create with options that fail [CreateOptions.Check].
+// invalidCreateFlags marks a create whose options fail [CreateOptions.Check]. CreateOp cannot return an
+// error, so checkOps rejects the operation later.
 const badFlags = -1
 
 // kind returns the operation and the flags for this kind of znode.

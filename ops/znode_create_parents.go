@@ -98,7 +98,7 @@ func (c *Conn) ensurePath(ctx context.Context, path string, acl []wire.ACL) erro
 		}
 		_, err = c.createOne(ctx, displayPath, op)
 	}
-	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // Create notices a parent that was deleted again
+	if errors.Is(err, ErrNodeExists) || errors.Is(err, ErrNoNode) { // ErrNoNode: another client deleted a parent, which the caller's next create detects
 		return nil
 	}
 	return err

@@ -9,10 +9,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// CreateProtected creates an ephemeral sequential znode exactly once. The path begins with prefix, which must
-// contain guid. If the connection is lost before the reply, the znode may exist: CreateProtected then
-// reconnects, syncs, and looks for a znode of this session with the guid. If it finds several, it keeps the
-// lowest and deletes the others.
+// CreateProtected creates an ephemeral sequential znode exactly once, like Curator's protected mode. The path
+// begins with prefix, which must contain guid. If the connection is lost before the reply, the znode may
+// exist. CreateProtected then reconnects, syncs, and looks for a znode that this session owns and whose name
+// contains guid. If it finds several, it keeps the one with the lowest sequence number and deletes the
+// others.
 //
 // The parent must exist. The returned path ends with the sequence number.
 func (c *Conn) CreateProtected(ctx context.Context, prefix, guid string, data []byte) (string, error) {

@@ -27,17 +27,19 @@ func CreateOp(path string, data []byte, opts CreateOptions) Op {
 	return op
 }
 
-// SetOp returns an operation that replaces the data of a znode if its version is version, or [Any].
+// SetOp returns an operation that replaces the data of a znode if its version matches. [Any] matches every
+// version.
 func SetOp(path string, data []byte, version int32) Op {
 	return wire.MultiOp{Op: wire.OpSetData, Path: path, Data: data, Version: version}
 }
 
-// DeleteOp returns an operation that deletes a znode if its version is version, or [Any].
+// DeleteOp returns an operation that deletes a znode if its version matches. [Any] matches every version.
 func DeleteOp(path string, version int32) Op {
 	return wire.MultiOp{Op: wire.OpDelete, Path: path, Version: version}
 }
 
-// CheckOp returns an operation that fails unless a znode exists and its version is version, or [Any].
+// CheckOp returns an operation that fails unless a znode exists and its version matches. [Any] matches every
+// version.
 func CheckOp(path string, version int32) Op {
 	return wire.MultiOp{Op: wire.OpCheck, Path: path, Version: version}
 }
@@ -71,7 +73,7 @@ func checkOps(ops []Op) error {
 				return &Error{name, path, &RefusedError{i, createModeError("invalid combination of create options")}}
 			}
 			if isSequential(op) {
-				number = "0" // the name may consist of the number only
+				number = "0" // stands in for the sequence number, which may be the whole name
 			}
 		}
 		if err := CheckPath(path + number); err != nil {
@@ -90,7 +92,7 @@ type RefusedError struct {
 
 func (e *RefusedError) Error() string { return e.Err.Error() }
 
-// Unwrap returns the reason.
+// Unwrap returns the underlying error.
 func (e *RefusedError) Unwrap() error { return e.Err }
 
 // Multi applies all operations or none. [CreateOp], [SetOp], [DeleteOp] and [CheckOp] build them. If the

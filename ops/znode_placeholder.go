@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// hidePlaceholders removes placeholders (see [ScanOptions.HideKeepers]) from each znode's child list and
-// child count. If the children were not listed, it checks whether the placeholder exists.
+// hidePlaceholders removes placeholders from each znode's child list and child count. A placeholder is a
+// child that zooctl creates only to stop the servers from deleting an empty container znode. If a znode's
+// children were not listed, hidePlaceholders asks the server whether it has a placeholder.
 func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 	var parents, placeholders []*Visit
 	for _, v := range all {
@@ -34,9 +35,9 @@ func (r bulkReader) hidePlaceholders(ctx context.Context, all []*Visit) error {
 	return nil
 }
 
-// MultiWithKeepers is like [Conn.Multi], but can delete a znode whose only child is a placeholder (see
-// [ScanOptions.HideKeepers]). The placeholder is deleted in the same transaction. Indexes in results and
-// errors refer to txn.
+// MultiWithKeepers is like [Conn.Multi], but can delete a znode whose only child is a placeholder (a
+// "keeper"; see [ScanOptions.HideKeepers]). The placeholder is deleted in the same transaction. Indexes in
+// results and errors refer to txn.
 func (c *Conn) MultiWithKeepers(ctx context.Context, txn []Op) ([]wire.MultiResult, error) {
 	sent, added := txn, make([]bool, len(txn))
 	for {

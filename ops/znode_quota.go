@@ -26,8 +26,8 @@ type Quota struct {
 	HardBytes  int64  `json:"hardBytes"`
 }
 
-// Servers keep the quota of /a in two znodes below quotaRoot + "/a". Paths with a chroot cannot reach them, so
-// these functions use full paths.
+// Servers store the quota of /a in two znodes below /zookeeper/quota/a. Those znodes lie outside any chroot,
+// so this file builds its requests directly instead of calling methods that add the chroot.
 const (
 	quotaRoot  = "/zookeeper/quota"
 	limitsName = "/zookeeper_limits"
@@ -57,7 +57,7 @@ func (c *Conn) quotas(ctx context.Context, full string) ([]Quota, error) {
 		switch "/" + name {
 		case limitsName:
 			q, err := c.quota(ctx, full)
-			if errors.Is(err, ErrNoNode) { // another client is setting or removing it
+			if errors.Is(err, ErrNoNode) { // another client is setting or removing the quota
 				continue
 			}
 			if err != nil {

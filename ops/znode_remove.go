@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/dryrun"
 )
 
-// RemoveOptions modify Remove. The zero value deletes one znode of any version.
+// RemoveOptions configures [Conn.Remove]. The zero value deletes one znode of any version.
 type RemoveOptions struct {
 	Recursive      bool
 	NoPreserveRoot bool // also delete / and /zookeeper, as far as the servers allow it
@@ -29,7 +29,7 @@ type RemoveOptions struct {
 	Progress Progress // gets the number of deleted znodes from time to time; may be nil
 }
 
-// Progress shows the progress of long operations.
+// Progress receives the number of items that a long operation has completed so far.
 type Progress interface{ Set(done int) }
 
 // maxRemoveAttempts limits how often a subtree is read again because other clients create znodes in it.
@@ -193,7 +193,7 @@ func isReplaced(seen *Stat, now Stat) bool {
 	return now.Czxid != seen.Czxid || (complete && now.Aversion != seen.Aversion)
 }
 
-// IsInternal reports whether a znode belongs to the servers: the root, and /zookeeper with all below it.
+// IsInternal reports whether path is the servers' root znode or is reserved according to [Conn.IsReserved].
 func (c *Conn) IsInternal(path string) bool {
 	return addChroot(c.cfg.Chroot, path) == "/" || c.IsReserved(path)
 }

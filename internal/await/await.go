@@ -11,7 +11,7 @@ import (
 // parallelCalls is the maximum number of concurrent calls in All.
 const parallelCalls = 64
 
-// Pause waits for d, or until ctx ends. It returns false if ctx has ended.
+// Sleep waits for d, or until ctx is done. It returns false if ctx is done.
 func Pause(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -31,7 +31,8 @@ func Within(ctx context.Context, limit time.Duration, why error) (context.Contex
 	return context.WithTimeoutCause(ctx, limit, why)
 }
 
-// All calls f for 0 to n-1 concurrently, and returns the first error.
+// ForEach calls f concurrently for each index from 0 to n-1. The first error cancels the other calls and is
+// returned.
 func All(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(parallelCalls)

@@ -4,9 +4,9 @@ import "context"
 
 type nonBlockingKey struct{}
 
-// NonBlocking returns a context in which an operation fails with reason instead of blocking, as --wait 0
-// requires. An expired context would not work, because it would also cancel the requests that check whether
-// waiting is necessary.
+// NonBlocking returns a context that makes an operation, such as acquiring a lock, fail with reason instead
+// of blocking. It implements the flag --wait 0. An expired context would not work, because it would also
+// cancel the requests that check whether waiting is necessary.
 func NonBlocking(ctx context.Context, reason error) context.Context {
 	return context.WithValue(ctx, nonBlockingKey{}, reason)
 }

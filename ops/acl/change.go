@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Changed is the ACL of a znode after an edit, with the entries that it has replaced.
+// Changed holds a znode's ACL after an edit (List) and before it (Old).
 type Changed struct {
 	List
 	Old []wire.ACL

@@ -13,7 +13,7 @@ import (
 type Permit struct {
 	Action  string `json:"action"`
 	Allowed bool   `json:"allowed"`
-	Znode   string `json:"znode"`           // the znode with the deciding ACL
+	Znode   string `json:"znode"`           // the znode whose ACL governs the action; for a delete, this is the parent
 	Entry   string `json:"entry,omitempty"` // the entry that grants the permission
 }
 
@@ -39,7 +39,7 @@ func Explain(ctx context.Context, conn *ops.Conn, path string, identities []stri
 	return append(all, permits(ops.Parent(path), above, as, []action{{"delete", wire.PermDelete}})...), nil
 }
 
-// action is something that a permission allows.
+// action pairs the display name of an operation with the permission that it requires.
 type action struct {
 	name string
 	perm wire.Perm

@@ -22,8 +22,8 @@ const MaxDecoded = 64 << 20
 
 var errTooLong = fmt.Errorf("%w: the result has more than %d bytes", ErrEncoding, MaxDecoded)
 
-// Encodings are the values that Decode takes. "auto" recognizes gzip, zlib, zstd and the stream
-// format of snappy, and returns any other data as it is.
+// Encodings returns the encoding names that [Decode] accepts. "auto" recognizes gzip, zlib, zstd and snappy's
+// stream format, and leaves any other data unchanged.
 func Encodings() []string { return []string{"auto", "gzip", "zstd", "snappy", "zlib"} }
 
 // The first bytes of compressed data.
@@ -69,7 +69,8 @@ func Decode(data []byte, encoding string) ([]byte, error) {
 	return checkDecodedSize(len(plain), plain)
 }
 
-// EncodingOf returns the format that "auto" would find in data, or "". It decompresses no more than the start.
+// EncodingOf returns the compression format that [Decode] would detect with "auto", or "". It decompresses at
+// most the first 64 KiB.
 func EncodingOf(data []byte) string {
 	switch {
 	case bytes.HasPrefix(data, gzipMagic):
@@ -101,8 +102,9 @@ func decodeIfZlib(data []byte) ([]byte, error) {
 	return plain, err
 }
 
-// readBounded reads up to one byte more than MaxDecoded. A large result gets a single buffer, because
-// growing one step by step takes a multiple of its size.
+// readBounded reads at most MaxDecoded+1 bytes, so that the caller can detect oversized output. Beyond a few
+// megabytes it allocates the maximum at once, because repeatedly growing a buffer would use several times the
+// final size.
 func readBounded(r io.Reader) ([]byte, error) {
 	const smallBytes = 4 << 20
 	start, err := io.ReadAll(io.LimitReader(r, smallBytes))
@@ -118,7 +120,8 @@ func readBounded(r io.Reader) ([]byte, error) {
 	return all.Bytes(), err
 }
 
-// decodeBlock reads the block format of snappy, which begins with the length of the result.
+// decodeSnappyBlock decompresses snappy's block format. The format starts with the decompressed length, so
+// the limit is checked before allocating.
 func decodeBlock(data []byte) ([]byte, error) {
 	n, err := snappy.DecodedLen(data)
 	if err == nil && n <= MaxDecoded {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/internal/jsondiff"
 )
 
-// The errors of this package.
+// Errors for a value or a field name that cannot be processed.
 var (
 	ErrNotText  = errors.New("the data is not text")
 	ErrNotJSON  = errors.New("the data is not JSON")
@@ -56,7 +56,7 @@ func ParseField(name string) (FieldPath, error) {
 		}
 		part = gjson.Escape(part)
 		if part[0] == ':' || (isKey && strings.Trim(part, "-0123456789") == "") {
-			part = `\` + part // see forceKeys
+			part = `\` + part // escape the key so that sjson does not misread it; see pathForWrite
 		}
 		parts = append(parts, part)
 	}
@@ -103,10 +103,11 @@ func SetField(data []byte, field FieldPath, value string) ([]byte, error) {
 	return changed, nil
 }
 
-// fieldPart matches each part of a FieldPath.
+// fieldPartRegexp matches each dot-separated component of a FieldPath.
 var fieldPart = lazyregexp.New(`(?s)(\\.|[^.\\])+`)
 
-// numericKey matches a part that [ParseField] has marked as a key, although it looks like an index.
+// numericKeyRegexp matches a numeric component that [ParseField] has marked with a backslash, because it was
+// written as an object key (.0) rather than an array index ([0]).
 var numericKey = lazyregexp.New(`^\\[-0-9]+$`)
 
 // plainKeys converts field to a path for reading. It removes the numeric key markers, because the existing

@@ -18,8 +18,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Filter is a set of conditions. Each method adds one, and a znode must fulfil all of them. The zero Filter
-// selects every znode.
+// Filter selects znodes by a set of conditions, like find(1). Methods such as [Filter.Name] each add a
+// condition, and a znode must satisfy all of them. The zero Filter selects every znode.
 type Filter struct {
 	AdminPort int // AdminServer port for looking up sessions by client address; see [ops.Conn.Clients]
 
@@ -33,8 +33,8 @@ type Filter struct {
 	selectors   []string // source text of the path conditions
 }
 
-// SelectsAll reports whether f lacks a positive condition. Catch-all patterns such as "*", depth limits and
-// negations do not count.
+// SelectsAll reports whether f has no condition that narrows the search to particular znodes. Catch-all
+// patterns such as "*", depth limits and negations do not count as such conditions.
 func (f *Filter) SelectsAll() bool { return len(f.byPath)+len(f.byStat)+len(f.requiredACL) == 0 }
 
 // Name requires a name that matches a shell glob.
@@ -69,7 +69,7 @@ func (f *Filter) Path(text string) error {
 		return fmt.Errorf("%q is not a valid pattern: %w", text, errors.Unwrap(err))
 	case strings.Trim(text, "/*") != "" || text == "/":
 		f.byPath = append(f.byPath, func(path string) bool { return whole.Match(strings.ReplaceAll(path, "/", slash)) })
-	default: // only limits the depth, so negate twice to keep SelectsAll true
+	default: // a pattern such as /*/* only sets a minimum depth; add it as a double negation, which SelectsAll ignores
 		f.Not(&Filter{byPath: []func(string) bool{func(path string) bool { return !whole.Match(strings.ReplaceAll(path, "/", slash)) }}})
 	}
 	return nil
@@ -88,7 +88,7 @@ func (f *Filter) MinDepth(n int) { f.minDepth = n }
 // MaxDepth requires a znode at most n levels below its root.
 func (f *Filter) MaxDepth(n int) { f.maxDepth = &n }
 
-// Regex requires that a regular expression matches in the path.
+// Regex requires the path to contain a match for a regular expression.
 func (f *Filter) Regex(text string) error {
 	f.selectors = append(f.selectors, text)
 	re, err := regexp.Compile(text)
@@ -107,7 +107,8 @@ func (f *Filter) Sequential() {
 	f.byPath = append(f.byPath, func(path string) bool { return sequence.After(path) > 0 || afterDigit().MatchString(path) })
 }
 
-// afterDigit matches a small sequence number after a prefix that ends with a digit, such as worker1.
+// smallSequenceSuffix matches a sequence number below one million by its leading zeros. This works even if
+// the rest of the name ends with a digit, as in worker10000000007.
 var afterDigit = lazyregexp.New(`0000\d{6}$`)
 
 // Ephemeral requires an ephemeral znode.
@@ -144,8 +145,8 @@ func (f *Filter) compare(comparison string, number func(*ops.Stat) int64) error 
 }
 
 // Find yields the znodes at and below roots that satisfy all conditions. In addition to opts, it reads any
-// metadata that the conditions need. opts.HideKeepers is ignored if a condition explicitly names placeholder
-// znodes.
+// metadata that the conditions need. If a condition explicitly names placeholder znodes (see
+// [ops.ScanOptions]), they are included even with opts.HideKeepers.
 func (f *Filter) Find(ctx context.Context, conn *ops.Conn, roots []string, opts ops.ScanOptions, failures *ops.Failures) iter.Seq2[ops.Visit, error] {
 	opts.Stat = opts.Stat || f.anyPart(func(f *Filter) bool { return len(f.byStat) > 0 })
 	opts.HideKeepers = opts.HideKeepers && !recipelayout.MentionsPlaceholder(f.selectors...)

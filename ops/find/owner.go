@@ -10,13 +10,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// owner is a condition on the session of an ephemeral znode.
+// ownerCondition selects ephemeral znodes by the session that owns them.
 type owner struct {
 	address  string // empty if the owner was given as a session ID
 	sessions map[int64]bool
 }
 
-// Owner requires an ephemeral znode of a session, given by its hexadecimal id or by the address of its client.
+// Owner requires an ephemeral znode with a particular owner. text is either a hexadecimal session ID or a
+// client's IP address, with an optional port.
 func (f *Filter) Owner(text string) error {
 	o := owner{sessions: make(map[int64]bool)}
 	switch id, err := strconv.ParseUint(strings.TrimPrefix(text, "0x"), 16, 64); {
@@ -32,7 +33,8 @@ func (f *Filter) Owner(text string) error {
 	return nil
 }
 
-// findOwners asks the servers for the sessions of the owners that are given by address.
+// resolveOwnerAddresses asks the servers which sessions belong to the client addresses passed to
+// [Filter.Owner].
 func (f *Filter) findOwners(ctx context.Context, conn *ops.Conn) error {
 	if len(f.addresses) == 0 {
 		return nil
@@ -46,7 +48,7 @@ func (f *Filter) findOwners(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-// isHost reports whether s is an IP address, perhaps with a port.
+// isIPAddress reports whether s is an IP address with an optional port.
 func isHost(s string) bool {
 	_, err := netip.ParseAddr(s)
 	if err != nil {

@@ -16,8 +16,8 @@ type cleaner struct {
 	denied map[string]bool // files and directories of unreadable znodes
 }
 
-// clean removes stale entries from a directory, recursively. unknown is set below an unreadable znode. The
-// znodes there cannot be listed, so the mirror's files are kept.
+// clean recursively removes stale entries from a directory. belowDenied is true at or below an unreadable
+// znode. The znodes there cannot be listed and may still exist, so their files are kept.
 func (c *cleaner) clean(name string, unknown bool) error {
 	entries, err := c.files.ReadDir(name)
 	if err != nil {
@@ -55,7 +55,7 @@ func (c *cleaner) cleanEntry(name string, isDir, unknown bool) error {
 	if err := c.clean(name, unknown); err != nil || wanted {
 		return err
 	}
-	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // the remaining files have already been reported
+	if err := c.removeDir(name); !errors.Is(err, ErrInTheWay) { // a directory with someone else's files stays; those files have already been reported
 		return err
 	}
 	return nil

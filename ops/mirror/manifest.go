@@ -23,8 +23,8 @@ type manifest struct {
 	lines int // number of lines in the log
 }
 
-// openManifest reads a directory's manifest. listed is false if there is none. Changes stay in memory until
-// the first call to compact.
+// openManifest reads a directory's manifest. If there is none, it returns an empty manifest and false.
+// Changes stay in memory until the first call to compact.
 func openManifest(root *os.Root) (l *manifest, listed bool, err error) {
 	l = &manifest{root: root, names: make(map[string]bool)}
 	f, err := root.Open(folder.Written)
@@ -102,6 +102,6 @@ func (l *manifest) compact() error {
 
 func (l *manifest) close() {
 	if l != nil && l.file != nil {
-		_ = l.file.Close() // every line was written when it was added
+		_ = l.file.Close() // writes are unbuffered, so there is nothing to flush
 	}
 }

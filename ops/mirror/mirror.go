@@ -38,7 +38,8 @@ type Options struct {
 	// Mode, if not 0, sets the file permissions. Directories are made accessible to anyone who may read the
 	// files. If Mode is 0, new files are private to their owner and existing files keep their permissions.
 	Mode fs.FileMode
-	// Source, if set, says where the subtree comes from, such as the servers and the chroot. See [SourceOf].
+	// Source, if set, is recorded in the directory to identify where the subtree comes from. It is usually a
+	// connection string. See [SourceOf].
 	Source string
 	// Report, if set, is called for each Problem when it arises.
 	Report func(Problem)
@@ -52,10 +53,10 @@ type Mirror struct {
 	dirs       *folder.Dirs    // used for the mirror's metadata files
 	files      filetree.Target // used for the znodes' files
 	written    *manifest
-	adopt      bool                      // there is no manifest yet, so treat the files of znodes as the mirror's own
+	adopt      bool                      // the directory is a mirror but has no manifest, so treat existing files that match znodes as the mirror's own
 	problems   map[string]Problem        // by file
 	unreported map[string]bool           // files whose problems have not been reported yet
-	missing    map[string]folder.Absence // as last written by recordMissing; initially nil
+	missing    map[string]folder.Absence // znodes that could not be copied, as last saved by recordMissing; initially nil
 }
 
 // Open is [New] without options.
@@ -129,7 +130,8 @@ func (m *Mirror) readRecords() (known bool, err error) {
 	return known, err
 }
 
-// claim marks the directory as the mirror of the znode, or fails if it is something else.
+// claim records in the directory that it mirrors m.rootZnode. It fails if the directory has unrelated
+// content.
 func (m *Mirror) claim() error {
 	known, err := m.readRecords()
 	if err == nil && !known {
@@ -177,7 +179,8 @@ func (m *Mirror) syncAll() error {
 	return nil
 }
 
-// markFinished records the result of syncAll.
+// markFinished saves the list of znodes that syncAll could not copy, which also undoes markUnfinished. If the
+// directory had no manifest, it writes one.
 func (m *Mirror) markFinished() error {
 	if err := m.recordMissing(); err != nil || !m.adopt {
 		return err
@@ -254,6 +257,8 @@ func (m *Mirror) update(znode string) error {
 	return nil
 }
 
+// syncZnode creates, updates or removes the file or directory name so that it matches the znode's cached
+// state.
 func (m *Mirror) put(znode, name string) error {
 	if m.w.IsDenied(znode) {
 		return ops.ErrNoAuth
@@ -284,11 +289,13 @@ func (m *Mirror) put(znode, name string) error {
 	return m.removeFile(value)
 }
 
-// writeLeaf writes the file for a childless znode. The ephemeral marker is added before the write and removed
-// after it, so that an ephemeral znode's value is never on disk unmarked.
+// writeLeaf writes the file for a childless znode, and records in the manifest whether the znode is
+// ephemeral. That entry is added before writing an ephemeral value, and removed only after writing a
+// persistent one. An interrupted mirror thus never leaves an ephemeral value that 'zooctl apply' would
+// recreate as persistent.
 func (m *Mirror) writeLeaf(name string, data []byte, ephemeral bool) error {
 	if ephemeral {
-		if _, err := m.lstatIfExists(name); err != nil { // the file may belong to another znode
+		if _, err := m.lstatIfExists(name); err != nil { // detect a file name collision first, to avoid marking another znode's file
 			return err
 		}
 		if err := m.written.add(folder.EphemeralMark + name); err != nil {
@@ -356,9 +363,9 @@ func (m *Mirror) makeDir(name string) error {
 	return m.setDirMode(name)
 }
 
-// removeDir removes name and the value file in it, if name is a directory. The mirror has already removed its
-// other files there. So unless DeleteExtra is set, removeDir fails with ErrInTheWay if anything is left, or
-// if the mirror did not create the directory.
+// removeDir removes name if it is a directory, along with the file in it that holds the znode's own value.
+// The files of the child znodes must already be gone. Unless DeleteExtra is set, removeDir fails with
+// ErrInTheWay if anything else is left, or if the mirror did not create the directory.
 func (m *Mirror) removeDir(name string) error {
 	if info, err := m.files.Lstat(name); err != nil || !info.IsDir() {
 		return ignoreNotExist(err)
@@ -384,7 +391,7 @@ func (m *Mirror) removeDir(name string) error {
 	return m.written.remove(name)
 }
 
-// removeFile deletes a file that the mirror has written, if it is there.
+// removeFile deletes a file if it exists and the mirror may delete it.
 func (m *Mirror) removeFile(name string) error {
 	if !m.owns(name) {
 		return nil
@@ -411,7 +418,7 @@ func ignoreNotExist(err error) error {
 	return err
 }
 
-// write replaces a file, unless it has this content already.
+// write creates or replaces a file. If the content is already correct, it updates only the permissions.
 func (m *Mirror) write(name string, data []byte) error {
 	info, err := m.lstatIfExists(name)
 	switch {

@@ -18,6 +18,8 @@ func (o Options) fileMode(old fs.FileInfo) fs.FileMode {
 	return 0o600
 }
 
+// dirMode returns the permissions for directories: full access for the owner, and search permission for
+// anyone who may read the files.
 func (o Options) dirMode() fs.FileMode { return 0o700 | o.Mode.Perm() | (o.Mode&0o044)>>2 }
 
 // setDirMode applies Options.Mode to a directory. It preserves the setgid bit, which determines the group of

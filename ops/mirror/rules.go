@@ -12,13 +12,14 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// isMirrorOf reports whether dir is the mirror of top. It fails with ErrForeign if it is not, and is not empty either.
+// isMirrorOf reports whether dir is a mirror of the subtree at top. It returns false for an empty directory,
+// and fails with ErrForeign for a directory with any other content.
 func isMirrorOf(top string, dir *os.Root) (bool, error) {
 	owner, err := dir.ReadFile(folder.Owner)
 	if err == nil && string(owner) == top+"\n" {
 		return true, nil
 	}
-	halfClaimed := err == nil && len(owner) == 0 // a mirror was killed before it could write the file
+	halfClaimed := err == nil && len(owner) == 0 // a mirror was killed between creating the owner file and writing to it
 	entries, err := fs.ReadDir(dir.FS(), ".")
 	if err == nil && len(entries) > 0 && (!halfClaimed || len(entries) > 1) {
 		err = fmt.Errorf("%s: %w", dir.Name(), ErrForeign)
@@ -33,7 +34,7 @@ func (o Options) checkExists(w *watch.Watcher, top, dir string) error {
 		return nil
 	}
 	if root, err := os.OpenRoot(dir); err == nil { // skip the check if the directory cannot be opened
-		defer func() { _ = root.Close() }() // it was only read
+		defer func() { _ = root.Close() }() // nothing was written, so the error is irrelevant
 		if _, err := isMirrorOf(top, root); errors.Is(err, ErrForeign) {
 			return err
 		}
@@ -47,7 +48,8 @@ func (m *Mirror) name(znode string) string { return folder.Name(strings.TrimPref
 // isLeaf reports whether a znode is stored as a file rather than a directory.
 func (m *Mirror) isLeaf(z watch.Znode) bool { return z.Path != m.top && z.Stat.NumChildren == 0 }
 
-// owns reports whether the file or directory of a znode may be replaced or deleted.
+// mayOverwrite reports whether the mirror may replace or delete a file or directory that corresponds to a
+// znode.
 func (m *Mirror) owns(name string) bool { return m.adopt || m.ownsExtra(name) }
 
 // ownsExtra reports whether a file or directory without a corresponding znode may be deleted.

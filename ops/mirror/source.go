@@ -19,7 +19,7 @@ func SourceOf(top, dir string) string {
 	if err != nil {
 		return ""
 	}
-	defer func() { _ = root.Close() }() // it was only read
+	defer func() { _ = root.Close() }() // nothing was written, so the error is irrelevant
 	if known, _ := isMirrorOf(top, root); !known {
 		return ""
 	}
@@ -30,8 +30,8 @@ func SourceOf(top, dir string) string {
 	return written.source()
 }
 
-// SetSource records that another writer has filled the mirror in dir from source. It does nothing if dir has
-// no mirror manifest.
+// SetSource updates the [Options.Source] recorded in dir, for callers that write into a mirror's directory
+// without using a [Mirror]. It does nothing if dir has no mirror manifest.
 func SetSource(dir, source string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {

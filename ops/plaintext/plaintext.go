@@ -29,7 +29,7 @@ var ErrText = errors.New("invalid text encoding")
 // ErrTooLong means that a line is longer than MaxLine.
 var ErrTooLong = errors.New("the line is too long")
 
-// Error is the reason why a line cannot be read. It wraps [ErrText] or [ErrTooLong].
+// Error describes a line that cannot be read. It wraps [ErrText] or [ErrTooLong].
 type Error struct {
 	Line int    // 1-based
 	Text string // the problem and its solution
@@ -52,8 +52,8 @@ type Reader struct {
 	in      *bufio.Reader
 	begun   bool
 	utf16   bool
-	line    int    // the number of the last line
-	pending []byte // rest of the last line for Read
+	line    int    // number of the most recently read line
+	pending []byte // part of the current line that Read has not returned yet
 }
 
 // NewReader returns a Reader of r. It does not read from r yet.
@@ -144,7 +144,7 @@ func (r *Reader) skipBOM() error {
 	return nil
 }
 
-// checkEncoding refuses a line with an ambiguous encoding.
+// checkEncoding rejects a line that contains a NUL or is invalid in the expected encoding.
 func (r *Reader) checkEncoding(line []byte) error {
 	switch {
 	case bytes.IndexByte(line, 0) >= 0:
@@ -159,7 +159,7 @@ func (r *Reader) checkEncoding(line []byte) error {
 
 func (r *Reader) lineError(kind error, text string) error { return &Error{r.line, text, kind} }
 
-// Read returns the text as UTF-8, with "\n" as the line end.
+// Read implements [io.Reader]. It produces UTF-8 text with Unix line endings.
 func (r *Reader) Read(p []byte) (int, error) {
 	for len(r.pending) == 0 {
 		line, ended, err := r.next()

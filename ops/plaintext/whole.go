@@ -35,8 +35,9 @@ func ReadFile(name string, limit int) ([]byte, error) {
 	return Normalize(data), nil
 }
 
-// Normalize returns text as UTF-8 with the line ends of Unix. It removes byte-order marks at the start of
-// every line, since people join files with cat. Other data, such as a binary key store, stays unchanged.
+// Normalize converts text to UTF-8 with Unix line endings. It removes a byte-order mark at the start of any
+// line, because concatenating files leaves marks in the middle. Binary data, such as a key store, is returned
+// unchanged.
 func Normalize(data []byte) []byte {
 	r := NewReader(bytes.NewReader(data))
 	text, err := io.ReadAll(r)

@@ -24,8 +24,9 @@ var (
 	called atomic.Bool
 )
 
-// Register sets the main function of a role, which returns the exit code of the process. Call it when a
-// package is initialised: var _ = Register(…).
+// Register sets the main function for helper processes with the given role. run returns the exit code.
+// Register must be called during package initialization, and returns true only to allow the form var _ =
+// Register(…).
 func Register(role string, run func() int) bool {
 	roles[role] = run
 	return true
@@ -44,8 +45,8 @@ func Child() (code int, ok bool) {
 	return run(), true
 }
 
-// Command returns a command that runs this program in a role, with the environment env. Process lists show
-// title.
+// Command returns a command that runs this program as a helper with the given role and the environment env.
+// title becomes the command line shown by tools such as ps.
 func Command(role, title string, env []string) (*exec.Cmd, error) {
 	if !called.Load() {
 		return nil, ErrChildNotCalled
@@ -63,7 +64,8 @@ func Command(role, title string, env []string) (*exec.Cmd, error) {
 // procSelfExe refers to the running executable on Linux, even if its file was deleted or replaced.
 const procSelfExe = "/proc/self/exe"
 
-// executable returns the path of this program. An upgrade, or the end of 'go run', may have removed the file.
+// executable returns a path from which this program can be started again. On Linux it falls back to
+// /proc/self/exe if the file was deleted or replaced, for example by an upgrade or when 'go run' exited.
 func executable() (string, error) {
 	exe, err := os.Executable()
 	mine, gone := os.Stat(procSelfExe)

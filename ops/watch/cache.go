@@ -37,7 +37,7 @@ func (w *Watcher) Get(path string) (Znode, bool) {
 		return Znode{}, false
 	}
 	stat := n.stat
-	if w.opts.Recursive { // a new child does not cause a read of its parent
+	if w.opts.Recursive { // the cached count may be stale, because a recursive watch does not reread the parent of a new child
 		stat.NumChildren = int32(len(n.names))
 	}
 	if w.selection.hidePlaceholders && (n.names[recipelayout.Placeholder] || (!w.opts.Recursive && n.listed[recipelayout.Placeholder])) {
@@ -80,11 +80,11 @@ type readResult struct {
 	ops.Found
 }
 
-// pathsPerRead limits the memory that a read needs besides its results.
+// pathsPerRead is the number of znodes per call to Tail.Read. It bounds that call's temporary memory use.
 const pathsPerRead = 16000
 
-// read reads the znodes at paths. For a recursive watch, whole makes it read all descendants too. Without
-// whole, it descends only into new znodes that it finds in child lists.
+// read reads the znodes at paths. For a recursive watch, it also reads all descendants if wholeSubtree is
+// set. Otherwise it descends only into new znodes that it finds in child lists.
 func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readResult, error) {
 	want := ops.Want{Stat: true, Data: w.opts.Values, Children: whole || !w.opts.Recursive}
 	var all []readResult
@@ -98,7 +98,7 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 			}
 			for i, f := range found {
 				if old := w.nodes[some[i]]; old != nil && old.isSameZnode(f.Stat) && old.stat.Mzxid == f.Stat.Mzxid {
-					f.Data = old.data // let the reply be freed; a reconnect rereads the whole subtree
+					f.Data = old.data // share the cached value, so that rereading the subtree after a reconnect does not double the memory use
 				}
 				all = append(all, readResult{some[i], f})
 			}
@@ -127,7 +127,8 @@ func (w *Watcher) read(ctx context.Context, paths []string, whole bool) ([]readR
 	return all, nil
 }
 
-// apply converts notices into events.
+// processBatch reads the znodes for which w.batch has watch notifications, updates the cache, and returns an
+// event for each difference.
 func (w *Watcher) apply(ctx context.Context) ([]Event, error) {
 	byPath := make(map[string]ops.Notice, len(w.batch))
 	paths := make([]string, len(w.batch))

@@ -44,7 +44,7 @@ func yieldChanges(ctx context.Context, dial Dial, opts Options, yield func(Event
 			return err
 		}
 		for _, e := range events {
-			if ctx.Err() != nil { // the caller may have lost the lock under which it acts on events
+			if ctx.Err() != nil { // stop mid-batch, because cancellation may mean that the caller has lost a lock and must not act
 				return ctx.Err()
 			}
 			if !yield(e, nil) {

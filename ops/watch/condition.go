@@ -12,7 +12,7 @@ import (
 // ErrCondition means that a condition is invalid.
 var ErrCondition = errors.New("bad condition")
 
-// Condition is a condition on a znode or an event.
+// Condition is a predicate on a znode or an event, such as "children>=3". See [ParseCondition].
 type Condition struct {
 	text               string
 	field, op, operand string
@@ -28,8 +28,9 @@ var fields = map[string]func(z Znode, event Kind) string{
 	"children": func(z Znode, _ Kind) string { return strconv.Itoa(int(z.Stat.NumChildren)) },
 }
 
-// ParseCondition parses a condition: one of the fields event, path, value, version, size and children, then =,
-// !=, ~ (matches a regular expression) or, for numbers, <, <=, > or >=, and then the literal operand.
+// ParseCondition parses a condition of the form FIELD OPERATOR OPERAND, such as "value=ready". The fields are
+// event, path, value, version, size and children. The operators are =, !=, ~ (matches a regular expression)
+// and, for numbers, <, <=, > and >=.
 func ParseCondition(text string) (Condition, error) {
 	bad := func(format string, args ...any) (Condition, error) {
 		return Condition{}, fmt.Errorf("%w %q: %s", ErrCondition, text, fmt.Sprintf(format, args...))

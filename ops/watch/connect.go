@@ -24,12 +24,13 @@ func (w *Watcher) needsReconnect(err error) bool {
 	case errors.Is(err, ops.ErrMissed), errors.Is(err, ops.ErrSessionExpired), errors.Is(err, ops.ErrSessionMoved):
 		return true
 	case ops.Transient(err), errors.Is(err, ops.ErrNoServer):
-		w.Close() // the session holds nothing, and servers restored from a backup would never accept it
+		w.Close() // start a new session: this one owns no znodes, and servers restored from a backup would never accept it
 		return true
 	}
 	return false
 }
 
+// reportReachability passes line to Options.OnMessage if unreachable differs from the last reported state.
 func (w *Watcher) reportReachability(unreachable bool, line string) {
 	if w.reportedUnreachable != unreachable && w.opts.OnMessage != nil {
 		w.opts.OnMessage(line)
@@ -86,8 +87,8 @@ func (w *Watcher) openTail(ctx context.Context) (*ops.Tail, error) {
 // turn out to have lost data, it accepts their state instead.
 func (w *Watcher) dialUpToDate(ctx context.Context, waiting func(error)) (*ops.Conn, error) {
 	seen := max(w.reportedUpTo.Zxid, w.readUpTo)
-	// The initial dial may wait for a server indefinitely, and would mistake a rejected zxid for an outage.
-	// So it starts without a zxid.
+	// A server that lacks the requested zxid just closes the connection, which looks like an outage. The dial
+	// during Open may wait out an outage indefinitely, so it starts without requiring a zxid.
 	mayBeRefused := w.opened || seen == 0
 	for refused := 1; ; refused++ {
 		if mayBeRefused {

@@ -22,7 +22,7 @@ const (
 // AllKinds returns the kinds of events.
 func AllKinds() Kinds { return Kinds{Created, Changed, Deleted, Children, Denied, Gap} }
 
-// Event is a change of a znode, or a gap.
+// Event reports a change to a znode or, if Kind is [Gap], a period in which changes may have been missed.
 type Event struct {
 	Time time.Time // when this client received it
 	Kind Kind
@@ -31,8 +31,8 @@ type Event struct {
 
 	// Stat is the current Stat of the znode, or the last known one if it was deleted.
 	Stat    ops.Stat
-	Data    []byte   // the new value, and in Before the old one; only with Options.Values
-	Before  []byte   //
+	Data    []byte   // the new value; only with Options.Values
+	Before  []byte   // the old value; only with Options.Values
 	Added   []string // child names, for Children events
 	Removed []string
 

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// Errors of OpenFile.
+// Errors returned by [OpenFile].
 var (
 	ErrInUse   = errors.New("another watch uses this state file")
 	ErrBadFile = errors.New("not a watch state file")
@@ -27,8 +27,8 @@ type File struct {
 	lock *flock.Flock
 }
 
-// OpenFile opens a file, which may not exist yet, and returns the State in it, or nil. It fails with
-// [ErrInUse] if another process uses it.
+// OpenFile locks a state file and returns the saved State, which is nil if the file does not exist yet. It
+// fails with [ErrInUse] if another process has the file locked.
 func OpenFile(name string) (*File, *State, error) {
 	f := &File{name: name}
 	if err := f.acquireLock(); err != nil {
@@ -88,7 +88,7 @@ func (f *File) acquireLock() error {
 	}
 }
 
-// Save writes s.
+// Save atomically replaces the file's content with s.
 func (f *File) Save(s *State) error {
 	text, err := json.Marshal(s)
 	if err != nil {
@@ -101,7 +101,7 @@ func (f *File) Save(s *State) error {
 func (f *File) Close() {
 	err := os.Remove(f.lock.Path())
 	_ = f.lock.Close()
-	if err != nil && runtime.GOOS == "windows" { // Windows cannot delete an open file, so this retry cannot remove the next owner's lock
+	if err != nil && runtime.GOOS == "windows" { // Windows cannot delete an open file, so retry after Close; for the same reason, the next owner's lock is safe
 		_ = os.Remove(f.lock.Path())
 	}
 }

@@ -13,9 +13,9 @@ import (
 
 // Limits determines when [Watcher.Follow] stops. The zero value means never.
 type Limits struct {
-	Count int           // stop after this many events, not counting gaps
+	Count int           // stop after this many events, not counting Gap events
 	Until *Condition    // stop after the first matching event
-	For   time.Duration // stop after this time, with ErrNotYet if Count or Until is set
+	For   time.Duration // stop after this time; fails with ErrNotYet if Count or Until is set and was not reached
 
 	// Only, if set, restricts which events are yielded and counted. Until is still tested against all events.
 	Only *Kinds
@@ -24,7 +24,7 @@ type Limits struct {
 	Wake <-chan struct{}
 }
 
-// Kinds is a set of kinds of events.
+// Kinds is a set of event kinds.
 type Kinds []Kind
 
 func (l Limits) wants(e Event) bool { return l.Only == nil || slices.Contains(*l.Only, e.Kind) }
@@ -71,7 +71,8 @@ func (w *Watcher) Follow(ctx context.Context, limits Limits) iter.Seq2[[]Event, 
 	}
 }
 
-// NeedsChildren reports whether the limits depend on events of the kind Children: see Options.Children.
+// NeedsChildren reports whether the limits depend on [Children] events, which a recursive watch must enable
+// with Options.Children.
 func (l Limits) NeedsChildren() bool {
 	return (l.Only != nil && slices.Contains(*l.Only, Children)) || (l.Until != nil && (l.Until.field == "children" || l.Until.mentionsKind(Children)))
 }
@@ -99,7 +100,8 @@ func (w *Watcher) nextOrWake(ctx context.Context, wake <-chan struct{}) ([]Event
 	return events, err
 }
 
-// cut returns the number of events within the limits, and whether the limits are reached.
+// applyTo returns how many leading events are within the limits, and whether a limit has been reached. It
+// updates counted, the running total for l.Count.
 func (l Limits) cut(events []Event, counted *int) (n int, enough bool) {
 	for i, e := range events {
 		counts := e.Kind != Gap && l.wants(e)

@@ -54,10 +54,10 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// awaitNotices waits for notices. If the next poll is due first, it polls and returns an empty notice for
-// each znode that changed without an event.
+// awaitNotices waits for watch notifications. If the next poll is due first, it polls instead, and returns a
+// Notice with zero counts for each znode that changed without a watch event.
 func (w *Watcher) awaitNotices(ctx context.Context) ([]ops.Notice, ops.Mark, error) {
-	if w.tail.Stays() { // servers without addWatch send all events
+	if w.tail.Stays() { // servers too old for persistent watches never withhold events, so they need no polling
 		timed, cancel := context.WithDeadline(ctx, w.polls.next)
 		err := w.tail.Wait(timed)
 		cancel()

@@ -15,8 +15,8 @@ import (
 type reconciler struct {
 	*Watcher
 
-	notices    map[string]ops.Notice // notices from the servers, by path
-	gone       map[string]*node      // reported as deleted
+	notices    map[string]ops.Notice // counts of the watch events that caused the reads, by path
+	gone       map[string]*node      // znodes that this reconciler has removed from the cache
 	pending    map[string]bool       // memoized results of isPending
 	synthetic  bool
 	onlyDenied bool // emit only Denied events during the initial load; see addInitialEvents
@@ -64,8 +64,9 @@ func (d *reconciler) mustDefer(s readResult) bool {
 	return s.path != "/" && !slices.Contains(d.opts.Paths, s.path) && d.isPending(ops.Parent(s.path))
 }
 
-// isPending reports whether path, or a watched znode above it, was deleted or created since the notices were
-// taken. It checks each path once, so that a deep tree takes no longer than a flat one.
+// hasPendingCreateOrDelete reports whether path or a watched ancestor was created or deleted after the
+// current batch of notices was taken. Results are memoized, so that a deep tree takes no longer than a flat
+// one.
 func (d *reconciler) isPending(path string) bool {
 	is, known := d.pending[path]
 	if known {
@@ -197,7 +198,7 @@ func (d *reconciler) remove(path string, recreated ops.Stat) {
 		delete(up.names, ops.Base(path))
 	}
 	d.gone[path] = old
-	if !old.read { // it was reported as denied
+	if !old.read { // the znode was never readable, so there is no Stat or value to report
 		if recreated == (ops.Stat{}) {
 			d.emit(Event{Kind: Deleted, Path: path})
 		}

@@ -15,17 +15,17 @@ import (
 // selection decides which znodes a Watcher tracks and reports. Servers cannot watch globs, so a pattern
 // becomes a recursive watch on its literal prefix. Only znodes that could lead to a match are read.
 type selection struct {
-	targets          []target // nil without patterns
+	targets          []target // nil if the watch has no glob patterns
 	names            []string // source text of the targets, for State
 	recursive        bool     // the caller's original Options.Recursive
 	ignored          []*pattern.Path
 	hidePlaceholders bool
 }
 
-// target is a path or a pattern.
+// target is one path or glob pattern that the caller wants to watch.
 type target struct {
 	top   string         // literal prefix
-	parts []pattern.Name // pattern components after top
+	parts []pattern.Name // pattern components after the prefix
 }
 
 // newSelection builds the selection for opts, and rewrites opts to describe the watches to set on the
@@ -129,7 +129,7 @@ func (s *selection) includes(e Event) bool {
 
 // includes reports whether a watch with these options can produce events for path.
 func (o Options) includes(path string) bool {
-	s, _ := newSelection(&o) // Open refuses a malformed pattern
+	s, _ := newSelection(&o) // a malformed pattern is reported by Open
 	if s.targets == nil {
 		for _, top := range o.Paths {
 			s.targets = append(s.targets, target{top: top})
@@ -138,7 +138,8 @@ func (o Options) includes(path string) bool {
 	return strings.HasPrefix(path, "/") && s.includes(Event{Path: path})
 }
 
-// selected returns the events that the caller has asked for.
+// filterEvents returns the events that the caller asked for. It also adds derived Children events, and
+// removes ignored children from the events' name lists.
 func (w *Watcher) selected(events []Event) []Event {
 	s := &w.selection
 	for i, e := range events {
@@ -161,8 +162,8 @@ func (w *Watcher) selected(events []Event) []Event {
 	return kept
 }
 
-// countsHiddenPlaceholder reports whether stat.NumChildren includes a placeholder znode that should be
-// hidden.
+// countsHiddenPlaceholder reports whether stat.NumChildren includes a [recipelayout.Placeholder] znode that
+// Options.HideKeepers should hide.
 func (w *Watcher) countsHiddenPlaceholder(path string, stat ops.Stat) bool {
 	n := w.nodes[path]
 	switch {

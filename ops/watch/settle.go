@@ -14,7 +14,8 @@ type debouncer struct {
 	quietAt time.Time
 }
 
-// hold buffers events. Events that Limits.Only filters out do not restart the quiet period.
+// holdEvents adds events to the debounce buffer and restarts the quiet period, unless Limits.Only filters out
+// all of them. Options.Pause, if set, caps the total delay.
 func (w *Watcher) hold(events []Event) {
 	s := &w.debounce
 	if len(s.events) == 0 {
@@ -32,6 +33,7 @@ func (w *Watcher) hold(events []Event) {
 	}
 }
 
+// releaseHeld empties the debounce buffer and returns its events, merged.
 func (w *Watcher) releaseHeld() []Event {
 	held := w.debounce.events
 	w.debounce.events = nil

@@ -35,7 +35,8 @@ type Memory struct {
 	Names []string `json:"names,omitempty"` // child names, for a non-recursive watch
 }
 
-// State returns the current state. It includes all events that Next has returned.
+// State returns a checkpoint of the Watcher. A Watcher that resumes from it does not repeat events that Next
+// has already returned.
 func (w *Watcher) State() *State {
 	w.addInitialEvents()
 	s := &State{Paths: w.opts.Paths, Recursive: w.opts.Recursive, Values: w.opts.Values, Zxid: w.reportedUpTo.Zxid, Time: w.reportedUpTo.Time}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// ErrNotYet means that a wait has ended before its conditions were fulfilled.
+// ErrNotYet means that a condition was not met within the time allowed.
 var ErrNotYet = errors.New("condition not met")
 
 // WaitOptions describes the conditions for [Wait]. Every path must satisfy all of them at the same time.

@@ -14,7 +14,7 @@ type patternState struct {
 }
 
 func newPatternState(text string) *patternState {
-	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true}) // Open has refused a malformed pattern
+	s, _ := newSelection(&Options{Patterns: []string{text}, HideKeepers: true}) // Open has already validated the pattern
 	return &patternState{text, s, make(map[string]bool), make(map[string]Condition)}
 }
 

@@ -54,9 +54,9 @@ type Watcher struct {
 	opts                Options
 	sessions            session.Loop[*ops.Conn]
 	conn                *ops.Conn // the current session
-	tail                *ops.Tail // nil if the watch must be set again
+	tail                *ops.Tail // delivers watch notifications; nil if the watch must be set again
 	nodes               map[string]*node
-	reportedUpTo        ops.Mark     // every change up to here has been reported, or is in a gap
+	reportedUpTo        ops.Mark     // every change up to here has been reported, or is covered by a Gap event
 	readUpTo            int64        // nodes may reflect changes up to this zxid, which can be after reportedUpTo
 	loaded              bool         // nodes has been loaded and reflects reportedUpTo
 	batch               []ops.Notice // taken from tail but not yet processed
@@ -114,7 +114,7 @@ func concat(older, newer []Event) []Event {
 	return append(older, newer...)
 }
 
-// outermost removes the paths that are below another one.
+// outermost returns paths sorted, without duplicates and without descendants of other paths in the list.
 func outermost(paths []string) []string {
 	var tops []string
 	for _, p := range slices.Compact(slices.Sorted(slices.Values(paths))) {
@@ -131,9 +131,11 @@ func (w *Watcher) Close() {
 	w.conn, w.tail = nil, nil
 }
 
-// Next waits for changes and returns at least one event. Events of one znode are in order. A znode is created
-// after its parent, and deleted before it. Next fails only if ctx ends, after which it may be called again, or
-// if the servers refuse an identity.
+// Next waits for changes and returns at least one event. The events for each znode are in order. A znode's
+// creation is reported after its parent's, and its deletion before its parent's.
+//
+// Next recovers from lost connections and sessions. It fails after a permanent error, such as rejected
+// credentials, or when ctx is done. In the latter case, it may be called again.
 func (w *Watcher) Next(ctx context.Context) ([]Event, error) {
 	w.addInitialEvents()
 	if events := w.queued; len(events) > 0 {

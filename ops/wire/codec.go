@@ -25,7 +25,7 @@ type Decoder struct {
 // NewDecoder returns a Decoder that reads b. Slices returned by [Decoder.Bytes] alias b.
 func NewDecoder(b []byte) Decoder { return Decoder{b: b} }
 
-// Err returns the first error met, or nil.
+// Err returns the first decoding error, or nil.
 func (d *Decoder) Err() error { return d.err }
 
 // Rest returns the bytes not yet read.
@@ -173,7 +173,7 @@ func AppendStrings(b []byte, v []string) []byte {
 	return b
 }
 
-// A Record encodes itself.
+// Record is a protocol message that can append its encoding to a byte slice.
 type Record interface{ Append([]byte) []byte }
 
 // Frame encodes records as one length-prefixed frame.

@@ -1,13 +1,13 @@
 package wire
 
 import (
-	"crypto/md5" //nolint:gosec // DIGEST-MD5 is defined by it
+	"crypto/md5" //nolint:gosec // DIGEST-MD5 requires MD5
 	"encoding/hex"
 	"errors"
 	"strings"
 )
 
-// Digest holds the directives of a message of SASL's DIGEST-MD5 (RFC 2831), by name.
+// Digest holds the name=value directives of a SASL DIGEST-MD5 message (RFC 2831).
 type Digest map[string]string
 
 var errDigest = errors.New("malformed DIGEST-MD5 message")
@@ -48,7 +48,7 @@ func ParseDigest(s string) (Digest, error) {
 // Proof returns the hash by which one side shows that it knows the password. The verb is
 // "AUTHENTICATE" for the client and "" for the server.
 func (f Digest) Proof(verb, password string) string {
-	sum := func(s string) [md5.Size]byte { return md5.Sum([]byte(s)) } //nolint:gosec // see above
+	sum := func(s string) [md5.Size]byte { return md5.Sum([]byte(s)) } //nolint:gosec // DIGEST-MD5 requires MD5
 	text := func(h [md5.Size]byte) string { return hex.EncodeToString(h[:]) }
 	first := sum(latin1(f["username"]) + ":" + latin1(f["realm"]) + ":" + latin1(password))
 	a1 := string(first[:]) + ":" + f["nonce"] + ":" + f["cnonce"]

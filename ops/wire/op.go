@@ -2,7 +2,7 @@ package wire
 
 import "strconv"
 
-// Op is the number of an operation in a request header.
+// Op is the opcode in a request header.
 type Op int32
 
 // The operations of Apache ZooKeeper 3.9 (ZooDefs.OpCode).
@@ -106,7 +106,7 @@ const (
 	FlagTTLSeq     int32 = 6
 )
 
-// EventType says what happened to a znode.
+// EventType is the kind of change that a watch event reports.
 type EventType int32
 
 // The event types of a notification.
@@ -118,5 +118,5 @@ const (
 	EventNodeChildrenChanged EventType = 4
 )
 
-// StateSyncConnected is the session state in every notification of a change.
+// StateSyncConnected is the value of the State field in every watch event for a znode.
 const StateSyncConnected int32 = 3

@@ -3,7 +3,7 @@ package wire
 // CreateRequest is the body of create, create2 and createContainer. See also [CreateTTLRequest].
 type CreateRequest struct {
 	Path  string
-	Data  []byte // nil is null
+	Data  []byte // nil is encoded as null, which differs from empty data
 	ACL   []ACL
 	Flags int32
 }
@@ -42,7 +42,7 @@ func (r *DeleteRequest) Append(b []byte) []byte {
 // SetDataRequest replaces a znode's data if its version matches. Version -1 matches any version.
 type SetDataRequest struct {
 	Path    string
-	Data    []byte // nil is null
+	Data    []byte // nil is encoded as null, which differs from empty data
 	Version int32
 }
 
@@ -58,8 +58,8 @@ func (r *SetDataRequest) Append(b []byte) []byte {
 	return AppendInt32(AppendBytes(AppendString(b, r.Path), r.Data), r.Version)
 }
 
-// PathWatchRequest reads a znode and may leave a watch: exists, getData,
-// getChildren, getChildren2.
+// PathWatchRequest is the body of exists, getData, getChildren and getChildren2, which read a znode and
+// optionally set a watch.
 type PathWatchRequest struct {
 	Path  string
 	Watch bool
@@ -83,8 +83,8 @@ func (r *PathRequest) Decode(d *Decoder) { r.Path = d.String() }
 // Append encodes the record.
 func (r *PathRequest) Append(b []byte) []byte { return AppendString(b, r.Path) }
 
-// CreateTTLRequest asks for a znode that may be deleted when it has had no
-// children and no change of its data for TTL milliseconds.
+// CreateTTLRequest creates a znode that the servers may delete once it is childless and has not been modified
+// for TTL milliseconds.
 type CreateTTLRequest struct {
 	CreateRequest
 
@@ -165,9 +165,11 @@ type MultiOp struct {
 	Data    []byte
 	Version int32
 
-	// DefaultACL is not sent. It marks the open ACL in Create as a default, which the session may replace.
+	// DefaultACL is used only by package ops and is not sent. It means that the caller specified no ACL, so
+	// the session may replace the open ACL in Create with its configured default.
 	DefaultACL bool
-	// OpenACL is not sent. If the session chooses [WorldACL] for a recipe's znode, the znode gets this ACL instead.
+	// OpenACL is used only by package ops and is not sent. If it is set and the default ACL for a recipe's
+	// znode turns out to be [WorldACL], the znode gets OpenACL instead.
 	OpenACL []ACL
 }
 
@@ -256,7 +258,7 @@ func (m *MultiOp) append(b []byte) []byte {
 	return AppendInt32(AppendString(b, m.Path), m.Version)
 }
 
-// AppendMultiRead appends a read of a multiRead, without a watch.
+// AppendMultiRead appends one operation of a multiRead request. The operation sets no watch.
 func AppendMultiRead(b []byte, op Op, path string) []byte {
 	return AppendBool(AppendString(AppendMultiHeader(b, op, false, -1), path), false)
 }

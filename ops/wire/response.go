@@ -5,13 +5,13 @@ import "errors"
 // ErrMultiOp means that a multi contains an operation that is not allowed there.
 var ErrMultiOp = errors.New("operation is not allowed in a multi")
 
-// CreateResponse answers create (Path alone) and create2 (with Stat).
+// CreateResponse is the reply to create and create2.
 type CreateResponse struct {
 	Path string
 	Stat *Stat // only for create2
 }
 
-// Decode reads the path and, where r.Stat is set, the Stat after it.
+// Decode reads the record. The caller must set r.Stat beforehand if the reply contains a Stat.
 func (r *CreateResponse) Decode(d *Decoder) {
 	r.Path = d.String()
 	if r.Stat != nil {
@@ -28,7 +28,7 @@ func (r *CreateResponse) Append(b []byte) []byte {
 	return b
 }
 
-// GetDataResponse answers getData.
+// GetDataResponse is the reply to getData.
 type GetDataResponse struct {
 	Data []byte
 	Stat Stat
@@ -43,7 +43,8 @@ func (r *GetDataResponse) Decode(d *Decoder) {
 // Append encodes the record.
 func (r *GetDataResponse) Append(b []byte) []byte { return r.Stat.Append(AppendBytes(b, r.Data)) }
 
-// GetChildrenResponse answers getChildren and, with a Stat after it, getChildren2.
+// GetChildrenResponse is the reply to getChildren. The reply to getChildren2 is this record followed by a
+// Stat.
 type GetChildrenResponse struct{ Children []string }
 
 // Decode reads the record.
@@ -52,7 +53,7 @@ func (r *GetChildrenResponse) Decode(d *Decoder) { r.Children = d.Strings() }
 // Append encodes the record.
 func (r *GetChildrenResponse) Append(b []byte) []byte { return AppendStrings(b, r.Children) }
 
-// GetACLResponse answers getACL.
+// GetACLResponse is the reply to getACL.
 type GetACLResponse struct {
 	ACL  []ACL
 	Stat Stat
@@ -67,7 +68,7 @@ func (r *GetACLResponse) Decode(d *Decoder) {
 // Append encodes the record.
 func (r *GetACLResponse) Append(b []byte) []byte { return r.Stat.Append(AppendACLs(b, r.ACL)) }
 
-// ErrorResponse answers addWatch, with [CodeOK].
+// ErrorResponse is the reply to addWatch. Despite its name, it is sent on success, with [CodeOK].
 type ErrorResponse struct{ Err Code }
 
 // Decode reads the record.
@@ -76,7 +77,7 @@ func (r *ErrorResponse) Decode(d *Decoder) { r.Err = Code(d.Int32()) }
 // Append encodes the record.
 func (r *ErrorResponse) Append(b []byte) []byte { return AppendInt32(b, int32(r.Err)) }
 
-// CountResponse answers getAllChildrenNumber.
+// CountResponse is the reply to getAllChildrenNumber.
 type CountResponse struct{ Total int32 }
 
 // Decode reads the record.
@@ -99,7 +100,7 @@ type MultiResult struct {
 	Children []string // getChildren
 }
 
-// MultiResponse answers multi and multiRead.
+// MultiResponse is the reply to multi and multiRead.
 type MultiResponse struct{ Results []MultiResult }
 
 // Decode reads the record.

@@ -12,8 +12,8 @@ type ConnectRequest struct {
 	HasReadOnly     bool // the optional ReadOnly byte (since 3.4) is present; if so, the reply has it too
 }
 
-// Decode reads the record. The last byte may be missing, as it is from clients
-// older than 3.4 and from go-zookeeper/zk.
+// Decode reads the record. The final ReadOnly byte is optional: go-zookeeper/zk and clients older than 3.4
+// omit it.
 func (r *ConnectRequest) Decode(d *Decoder) {
 	r.ProtocolVersion = d.Int32()
 	r.LastZxidSeen = d.Int64()
@@ -24,7 +24,7 @@ func (r *ConnectRequest) Decode(d *Decoder) {
 	r.ReadOnly = r.HasReadOnly && d.Bool()
 }
 
-// Append encodes the record, with the last byte only if HasReadOnly.
+// Append encodes the record, with the ReadOnly byte only if HasReadOnly is set.
 func (r *ConnectRequest) Append(b []byte) []byte {
 	b = AppendInt64(AppendInt32(b, r.ProtocolVersion), r.LastZxidSeen)
 	b = AppendBytes(AppendInt64(AppendInt32(b, r.Timeout), r.SessionID), r.Password)
@@ -66,7 +66,7 @@ func (r *ConnectResponse) Append(b []byte) []byte {
 	return b
 }
 
-// RequestHeader begins every request but the first.
+// RequestHeader begins every request except the [ConnectRequest].
 type RequestHeader struct {
 	Xid int32
 	Op  Op
@@ -80,7 +80,7 @@ func (r *RequestHeader) Append(b []byte) []byte {
 	return AppendInt32(AppendInt32(b, r.Xid), int32(r.Op))
 }
 
-// ReplyHeader begins every reply but the first.
+// ReplyHeader begins every reply except the [ConnectResponse].
 type ReplyHeader struct {
 	Xid  int32
 	Zxid int64
@@ -102,7 +102,8 @@ func (r *ReplyHeader) Append(b []byte) []byte {
 // PasswordLen is the length of a session password, in bytes.
 const PasswordLen = 16
 
-// SessionRecord is a new session as the embedded servers replicate it.
+// SessionRecord describes a new session in the replicated log of zooctl's embedded servers. Clients never see
+// it.
 type SessionRecord struct {
 	ID       int64
 	Timeout  int32 // negotiated, in milliseconds
@@ -178,7 +179,7 @@ func (r *SetWatches2) Append(b []byte) []byte {
 	return AppendStrings(AppendStrings(r.SetWatches.Append(b), r.Persistent), r.Recursive)
 }
 
-// AddWatchMode is the kind of watch that addWatch leaves.
+// AddWatchMode is the kind of watch that addWatch sets.
 type AddWatchMode int32
 
 // The modes of addWatch.

@@ -1,4 +1,5 @@
-// Package cleanup limits how long a client tries to delete its ephemeral znodes after it stops waiting.
+// Package cleanup limits how long a client tries to delete its ephemeral znodes after it stops waiting, for
+// example for a lock. Without a limit, a server outage would delay the exit of an interrupted process.
 package cleanup
 
 import (
@@ -22,7 +23,7 @@ type Conn interface {
 // Exit describes when a process is due to exit. A nil *Exit stands for a process that keeps running.
 type Exit struct {
 	Interrupted <-chan struct{} // closed when a signal arrives
-	Deadline    time.Time       // the end of the wait; zero if it has no limit
+	Deadline    time.Time       // when the process gives up waiting and exits; zero if it has no time limit
 
 	// OnAbandon is called if znodes under path are left to expire with the session.
 	OnAbandon func(path string, sessionTimeout time.Duration)
@@ -41,9 +42,10 @@ func ExitOf(ctx context.Context) *Exit {
 	return exit
 }
 
-// Run calls remove, which deletes the session's ephemeral znodes under path, and returns its error. remove
-// gets the session timeout, or only a few seconds once the process is due to exit. If it fails, Run closes
-// the session, because the znodes would otherwise block other clients for as long as the session lives.
+// Run calls remove, which must delete the session's ephemeral znodes under path, and returns its error. The
+// context passed to remove expires after the session timeout, or at most exitTimeout after the process is due
+// to exit. If remove fails, Run closes the session, because the znodes would otherwise block other clients
+// for as long as the session lives.
 func Run(c Conn, exit *Exit, path string, remove func(context.Context) error) error {
 	if err := c.Err(); err != nil {
 		return err

@@ -73,7 +73,7 @@ func (l *Log) Has(w Write) bool {
 	return has
 }
 
-// All yields the writes so far in their order, with the sessions that would have sent them.
+// All yields the recorded writes in order, each with the session that would have sent it.
 func (l *Log) All() iter.Seq2[Write, any] {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,13 +1,14 @@
 // Package leasetime contains the timing arithmetic for leases. A lease is the time for which a session, and
-// thus its locks, is certain not to expire. [Ledger] bounds how much of the session timeout has elapsed on
-// the servers. [Budget] divides the timeout among the delays that a lock holder must survive:
+// thus its locks, is certain not to expire. [ExpiryTracker] bounds how much of the session timeout has
+// elapsed on the servers. [Budget] divides the timeout among the delays that a lock holder must survive:
 //
 //	timeout = report delay + heartbeat + stall + failover + grace period + reserve
 //	   32 s =          8 s +     2.5 s +  10 s +    3.3 s +          5 s +   3.2 s
 //
-// The report delay, heartbeat and reserve are fractions of the timeout. The default timeout is the smallest
-// whole number of seconds that leaves room for the other three terms. Servers with the default tickTime grant
-// up to 40 s.
+// The terms are explained at [Budget.ReportDelay], [Budget.MaxHeartbeatGap], [MaxStall], [FailoverTime],
+// [DefaultGracePeriod] and [Budget.UsableTime], in that order. The report delay, heartbeat and reserve are
+// fractions of the timeout. The default timeout is the smallest whole number of seconds that leaves room for
+// the other three terms. Servers with the default tickTime grant up to 40 s.
 package leasetime
 
 import "time"
@@ -18,7 +19,7 @@ const (
 	Stall = 10 * time.Second
 	// Failover is the time allowed for a leader election, a reconnect and one write.
 	Failover = 3 * time.Second
-	// Grace is the default time between SIGTERM and SIGKILL.
+	// DefaultGracePeriod is the default time between sending SIGTERM and SIGKILL to a job that must stop.
 	Grace = 5 * time.Second
 )
 
@@ -55,12 +56,13 @@ func (b Budget) Heartbeat() time.Duration { return min(b.Timeout/16, 4*time.Seco
 // LateHeartbeat returns the longest time between two heartbeats on healthy servers.
 func (b Budget) LateHeartbeat() time.Duration { return b.Heartbeat() + b.Heartbeat()/4 }
 
-// ReplyTimeout returns how long a lock holder waits for a heartbeat reply before it switches servers. It is
-// shorter than a stall, so that one unresponsive server uses less of the budget than an unresponsive
-// ensemble.
+// ReplyTimeout returns how long a lock holder waits for a heartbeat reply before it switches servers. With
+// the usual session timeouts it is shorter than [MaxStall], so that one unresponsive server costs less time
+// than an unresponsive ensemble.
 func (b Budget) ReplyTimeout() time.Duration { return max(b.Timeout/8, time.Second) }
 
-// SuspectAfter returns the elapsed time after which the servers may have lost contact with the session.
+// SuspectAfter returns how much of the session timeout may elapse before the client should suspect that the
+// servers have lost contact with the session.
 func (b Budget) SuspectAfter() time.Duration { return b.ReportDelay() + b.Timeout/4 }
 
 // Usable returns the part of the timeout during which a command may run. The rest is reserved for clock drift

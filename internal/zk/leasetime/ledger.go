@@ -5,17 +5,18 @@ import (
 	"time"
 )
 
-// Ledger computes a lower bound on the time at which the leader last reset the session's expiry timer.
+// ExpiryTracker computes a lower bound on the time at which the leader last reset the session's expiry timer.
+// The session cannot expire until one session timeout after that time.
 //
 // A reply alone proves little: a server that is cut off from the quorum still replies while the others expire
 // the session. An acknowledged write proves that the server was in contact with a quorum. Even so, the timer
-// may not have been reset for that write, because the server may fail before its next session report to the
-// leader. The safe bound is the latest answered request, including pings, that was sent at least one report
-// delay before the write. A reconnect proves nothing, because a leader that has lost its quorum still accepts
-// it.
+// may not have been reset for that write, because the server may fail before it next reports its active
+// sessions to the leader. The safe bound is the latest answered request, including pings, that was sent at
+// least [Budget.ReportDelay] before the write. A reconnect proves nothing, because a leader that has lost its
+// quorum still accepts it.
 //
-// All times are request send times, on a clock that keeps running while the machine is suspended. A Ledger is
-// safe for concurrent use.
+// All times are request send times, on a clock that keeps running while the machine is suspended. An
+// ExpiryTracker is safe for concurrent use.
 type Ledger struct {
 	mu               sync.Mutex
 	timeout          time.Duration
@@ -26,7 +27,8 @@ type Ledger struct {
 	answeredRequests []time.Duration // send times of recently answered requests, oldest first
 }
 
-// spacing returns the minimum time between two remembered requests.
+// minRequestSpacing returns the minimum time between two entries of answeredRequests, which bounds its
+// length.
 func (k *Ledger) spacing() time.Duration { return min(k.timeout/200, 200*time.Millisecond) }
 
 // Connect records a successful connect request and the granted timeout. The first connect creates the session
@@ -47,7 +49,7 @@ func (k *Ledger) SetObservers(some bool) {
 	k.observers, k.observersKnown = some, true
 }
 
-// Budget returns the session's budget.
+// Budget returns the lease timing for the session's timeout.
 func (k *Ledger) Budget() Budget {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -107,17 +109,17 @@ func (k *Ledger) timeoutStart() time.Duration {
 	return k.observer
 }
 
-// Steady reports whether the session has the safety margin that is normal on healthy servers, and will keep
-// it while they stay healthy. A recent gap between replies already makes it false, because Since lags behind
-// the replies and will later stall for the length of that gap.
+// HasFullMargin reports whether the session is as far from expiry as is normal on healthy servers, and will
+// remain so while they stay healthy. A recent gap between replies already makes it false, because
+// EarliestTimeoutStart lags behind the replies and will later stop advancing for the length of that gap.
 func (k *Ledger) Steady(now time.Duration) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b := k.budget()
 	last := k.timeoutStart()
-	// The second term is for short timeouts, where a round trip or a busy machine can take longer than a
-	// heartbeat interval. The third is for very long timeouts, which have margin to spare, and where one late
-	// ping would otherwise make the session unsteady for minutes.
+	// gap is the longest tolerated time between replies. The second term is for short timeouts, where a round
+	// trip or a busy machine can take longer than a heartbeat interval. The third is for very long timeouts,
+	// which have margin to spare, and where one late ping would otherwise make the result false for minutes.
 	gap := max(b.LateHeartbeat(), min(b.Timeout/8, time.Second), b.Timeout/32)
 	if now-last > b.ReportDelay()+gap {
 		return false
@@ -131,9 +133,9 @@ func (k *Ledger) Steady(now time.Duration) bool {
 	return now-last <= gap
 }
 
-// Due returns when the next heartbeat write should be sent: the earliest time at which a write would advance
-// Since by about one heartbeat interval, or past a gap in the replies. The result is at most LateHeartbeat
-// after now.
+// NextHeartbeatAt returns when the next heartbeat write should be sent: the earliest time at which a write
+// would advance EarliestTimeoutStart by about one heartbeat interval, or past a gap in the replies. The
+// result is at most [Budget.MaxHeartbeatGap] after now.
 func (k *Ledger) Due(now time.Duration) time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -15,7 +15,7 @@ import (
 const Variable = "ZOOCTL_FENCE_NODES"
 
 // BarrierVariable is the environment variable that lists a process's barrier member znodes, one per line.
-// They are not used to fence writes.
+// Unlike inherited locks, these znodes do not have to exist for the process to write.
 const BarrierVariable = "ZOOCTL_BARRIER_NODES"
 
 // Ensemble identifies the servers that store a lock. The zero value means unknown.

@@ -64,7 +64,7 @@ func (n Name) Literal() (string, bool) { return n.text, n.re == nil }
 // AnyLevels reports whether the pattern is "**".
 func (n Name) AnyLevels() bool { return n.text == "**" }
 
-// MatchesAll reports whether every name matches: the pattern is stars, and at most one "?".
+// MatchesAll reports whether the pattern matches every name, as "*" and "?*" do.
 func (n Name) MatchesAll() bool {
 	rest := strings.Trim(n.text, "*")
 	return rest == "" || (rest == "?" && n.text != rest)
@@ -104,6 +104,7 @@ func (t *translator) skip(prefix string) (found bool) {
 	return found
 }
 
+// element translates the next wildcard, bracket expression or literal character.
 func (t *translator) element() (err error) {
 	switch {
 	case t.skip("*"):
@@ -166,6 +167,7 @@ func (t *translator) bracketItem() error {
 	return err
 }
 
+// class translates a character class such as [:digit:] after its "[:".
 func (t *translator) class() error {
 	const classes = "alnum alpha blank cntrl digit graph lower print punct space upper xdigit"
 	for name := range strings.FieldsSeq(classes) {

@@ -30,7 +30,7 @@ func Below(root, text string) string {
 	return "/" + strings.Join(slices.Concat(pathNames(Escape(root)), pathNames(text)), "/")
 }
 
-// Reaches reports whether the pattern can cover a znode of the subtree at root.
+// CanMatchIn reports whether the pattern can match root, one of its ancestors or one of its descendants.
 func (p *Path) Reaches(root string) bool {
 	return p.Covers(root) || zpath.Within(p.text, root) || slices.Contains(reachedParts(pathNames(p.text), pathNames(root)), true)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// The children of barriers and latches.
+// Names of the child znodes of barriers and countdown latches.
 const (
 	BarrierReady = "ready" // its creation opens a double barrier
 	LatchOpen    = "open"
@@ -16,11 +16,11 @@ const (
 
 // Contents of a double barrier's ready znode.
 const (
-	ReadyAdmits    = "admits up to zxid " // prefix of the second line
-	ReadySucceeded = "succeeded"          // the whole value, once all commands of a halt-on-failure round have succeeded
+	ReadyAdmits    = "admits up to zxid " // starts the second line, followed by the newest creation zxid that may pass
+	ReadySucceeded = "succeeded"          // the whole value, if the barrier halts on failure and every member's command succeeded
 )
 
-// IsReadyValue reports whether a double barrier has written this value to its ready znode.
+// IsReadyValue reports whether data has the format of a double barrier's ready znode.
 func IsReadyValue(data []byte) bool {
 	return string(data) == ReadySucceeded || strings.Contains(string(data), "\n"+ReadyAdmits)
 }
@@ -39,8 +39,8 @@ func ParseCount(data []byte) (n int, ok bool) {
 	return n, err == nil && n > 0
 }
 
-// FormatMeeting returns the value of a meeting of n processes. last is the sequence number of the last process
-// that may pass.
+// FormatMeeting returns the znode value for a meeting (a reusable barrier) of n processes. last is the
+// sequence number of the last process that may pass.
 func FormatMeeting(n int, last int64) []byte { return fmt.Appendf(nil, "%d %d", n, last) }
 
 // ParseMeeting parses the output of FormatMeeting.

@@ -30,12 +30,12 @@ const (
 	RunAborted     RunStatus = "aborted"     // the command could not start, or its caller stopped it
 )
 
-// End records how and when a run finished.
+// RunResult records how and when a command that ran under a lock finished.
 type End struct {
 	Status  RunStatus     `json:"status"`
 	Code    int           `json:"code"` // the command's exit code
 	Who     string        `json:"who"`
-	Process string        `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Process string        `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
 	At      time.Time     `json:"at"`
 	Took    time.Duration `json:"took_ns"`
 }
@@ -52,13 +52,13 @@ func (e End) Reason() string {
 type PastRun struct {
 	Began   time.Time `json:"began"`
 	Who     string    `json:"who"`
-	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Process string    `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
 	Node    string    `json:"node"`              // the holder's lock znode
 	Fence   int64     `json:"fence"`             // fencing token, unique to this run
 	End     *End      `json:"end,omitempty"`
 }
 
-// History is the value of PATH.history, as JSON.
+// History lists the recent runs of commands under a lock. It is stored as JSON in the znode LOCK.history.
 type History struct {
 	Runs []PastRun `json:"runs"` // the oldest first
 }
@@ -66,7 +66,7 @@ type History struct {
 // ErrNoHistory means that a history znode contains some other kind of data.
 var ErrNoHistory = errors.New("the znode does not contain a valid run history")
 
-// ParseHistory parses the value of a history. An empty one has no runs.
+// ParseHistory parses the value of a history znode. An empty value is a history without runs.
 func ParseHistory(data []byte) (History, error) {
 	var h History
 	if len(data) > 0 && (json.Unmarshal(data, &h) != nil || h.Runs == nil) {
@@ -75,8 +75,8 @@ func ParseHistory(data []byte) (History, error) {
 	return h, nil
 }
 
-// With returns a copy of h with run appended, or updated if it is already present. Only the newest keep runs
-// are retained.
+// WithRun returns a copy of h with run appended, or updated if it is already present. It drops the oldest
+// runs so that at most keep remain and the history fits in about maxHistoryBytes.
 func (h History) With(run PastRun, keep int) History {
 	runs := slices.Clone(h.Runs)
 	if i := slices.IndexFunc(runs, func(r PastRun) bool { return r.Fence == run.Fence }); i >= 0 {

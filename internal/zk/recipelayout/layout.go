@@ -22,12 +22,12 @@ const (
 	Pool      Kind = "pool"
 	Shards    Kind = "shards"
 	Group     Kind = "group"
-	Once      Kind = "once" // the records of --once and --once-per
+	Once      Kind = "once" // the run records that the --once and --once-per flags store next to a lock
 )
 
 // Recognize infers which recipes use a znode from the names of its children. There may be several: a queue's
-// path can also serve as a lock. A recipe's own parent znodes can look like recipes too; see [Owner] and
-// [ParentZnodes].
+// path can also serve as a lock. A znode inside a recipe, such as a queue's "entries", can itself look like a
+// recipe; see [RecipeRoot] and [ParentZnodes].
 //
 // Groups, kazoo semaphores and unopened double barriers cannot be recognized by name.
 func Recognize(children []string) []Kind {

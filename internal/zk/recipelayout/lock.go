@@ -53,10 +53,10 @@ const (
 	PermitWaiters = "locks"
 )
 
-// KazooWaitersSuffix names the sibling at which clients queue for kazoo's Semaphore.
+// KazooWaitersSuffix is appended to the path of a kazoo Semaphore to name the lock on which its clients wait.
 const KazooWaitersSuffix = "-__lock__"
 
-// Revoke is the data that Curator's Revoker writes to the znode of a holder, to ask for the lock.
+// RevokeRequest is the value that Curator's Revoker writes to a holder's znode to ask it to release the lock.
 const Revoke = "__REVOKE__"
 
 // ParseRevocation returns the client name in a lock znode's value, and whether the client has been asked to
@@ -67,7 +67,7 @@ func ParseRevocation(data []byte) (who string, yes bool) {
 }
 
 // ContenderID returns an ID shared by all znodes of one client in a lock queue: the UUID in name, or the
-// whole name if it has none. mark and number are the results of Split.
+// whole name if it has none. mark and number are the results of [SplitLockName].
 func ContenderID(name, mark, number string) string {
 	id := strings.TrimSuffix(name, mark+number)
 	id = strings.TrimPrefix(id, "_c_")

@@ -7,9 +7,9 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/pattern"
 )
 
-// Placeholder is the name of a persistent child that stops the servers from deleting a lock's container znode
-// once that holds a value. No lock library waits for this child: its name sorts last, and go-zookeeper can
-// parse it.
+// Placeholder is the name of a persistent child znode that keeps a lock's container znode from becoming
+// empty. The servers delete empty containers, which would lose any value stored in the container. No lock
+// library waits for this child: its name sorts last, and go-zookeeper can parse it.
 //
 // zooctl treats a placeholder as part of its parent rather than as user data. Unless the user names it
 // explicitly, it is not listed, counted, matched or compared, and it is deleted only with its parent. It is

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Suffixes of the run records, which are stored as siblings of a lock.
+// Suffixes of the run records. A run record is a sibling znode of a lock that stores when a job last ran
+// under the lock, so that --once and --once-per can skip the job.
 const (
 	DoneSuffix  = ".done"  // the last run that has succeeded
 	TriedSuffix = ".tried" // the latest attempt since that success
@@ -21,11 +22,11 @@ func ClientName(id string) string { return fmt.Sprintf("%.256s", strings.Replace
 type Run struct {
 	Began   time.Time `json:"began"`
 	Who     string    `json:"who"`
-	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
-	// Tick is when the first client requested the lock for this run. The period is measured from Tick, so
-	// that waiting, takeovers and retries do not shift the schedule. If it is zero, Began is used.
+	Process string    `json:"process,omitempty"` // HOST:PID of the client; omitted if it equals Who, the client's name
+	// Tick is when the first client requested the lock for this run. The --once-per period is measured from
+	// Tick, so that waiting, takeovers and retries do not shift the schedule. If it is zero, Began is used.
 	Tick  time.Time `json:"tick,omitzero"`
-	Paths []string  `json:"paths,omitempty"` // lock paths; if empty, the record applies to any job with this first lock
+	Paths []string  `json:"paths,omitempty"` // the job's lock paths; if empty, the record applies to every job with the same first lock
 	Once  bool      `json:"once,omitempty"`  // the job must not run again
 
 	Failure *End `json:"failure,omitempty"` // in PATH.tried, the outcome of the last finished attempt
@@ -37,8 +38,8 @@ type Run struct {
 	Covered *Run `json:"covered,omitempty"`
 }
 
-// Own returns the lock's own record: r itself or, if r is a copy, the record that it replaced. The result is
-// zero if the copy replaced nothing.
+// Original returns r itself or, if r is a compatibility copy (see the Copy field), the record that the copy
+// replaced. The result is zero if the copy replaced nothing.
 func (r Run) Own() Run {
 	switch {
 	case !r.Copy:
@@ -49,8 +50,9 @@ func (r Run) Own() Run {
 	return Run{}
 }
 
-// CopyOver returns a compatibility copy of r to store in place of own, which may be zero. Release 44c269e
-// does not recognize copies and relies on Tick and Paths, so these keep their values from own.
+// CompatibilityCopy returns a copy of r to store in the .done znode of the job's first lock. own is the
+// record that is stored there now, or zero. Release 44c269e does not recognize copies and relies on Tick and
+// Paths, so these fields keep their values from own.
 func (r Run) CopyOver(own Run) Run {
 	if own.Began.IsZero() {
 		return Run{Began: r.Began, Who: r.Who, Tick: time.Time{}.AddDate(0, 0, 1), Paths: r.Paths, Copy: true}

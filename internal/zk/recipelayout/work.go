@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// The parent znodes below a queue's path.
+// Names of the fixed children of a queue's znode. docs/layouts.md describes their contents.
 const (
-	QueueEntries = "entries"
-	QueueTaken   = "taken"
-	QueueDelayed = "delayed"
-	QueueDead    = "dead"
-	QueueIDs     = "ids"
-	QueueIdle    = "idle"
-	QueueLines   = "lines"
-	QueuePushing = "pushing"
-	QueueWorkers = "workers"
+	QueueEntries = "entries" // the items
+	QueueTaken   = "taken"   // consumers' claims on items
+	QueueDelayed = "delayed" // due times of delayed items
+	QueueDead    = "dead"    // dead letters
+	QueueIDs     = "ids"     // the IDs given to 'queue push --id'
+	QueueIdle    = "idle"    // waiting consumers
+	QueueLines   = "lines"   // records which items came from 'queue push --lines'
+	QueuePushing = "pushing" // pushes in progress, checked after a lost reply
+	QueueWorkers = "workers" // running workers
 )
 
 // QueueSiblingSuffix is used for queues that store their items directly below their path. Such a queue keeps
@@ -78,10 +78,10 @@ func CuratorDue(name string) time.Time {
 	return time.UnixMilli(ms)
 }
 
-// failingMark is appended to a queue worker's znode value while the worker is backing off.
+// failingSuffix is appended to a queue worker's znode value while the worker is backing off after failures.
 const failingMark = "\nfailing"
 
-// QueueWorker returns the data of a child of QueueWorkers.
+// FormatQueueWorker returns the value of a worker's znode below QueueWorkers.
 func QueueWorker(who string, failing bool) []byte {
 	if failing {
 		who += failingMark
@@ -89,12 +89,12 @@ func QueueWorker(who string, failing bool) []byte {
 	return []byte(who)
 }
 
-// ParseQueueWorker parses the data of a child of QueueWorkers.
+// ParseQueueWorker parses the output of [FormatQueueWorker].
 func ParseQueueWorker(data []byte) (who string, failing bool) {
 	return strings.CutSuffix(string(data), failingMark)
 }
 
-// The parent znodes below a pool's path.
+// Names of the fixed children of a worker pool's znode. docs/layouts.md describes their contents.
 const (
 	PoolTasks   = "tasks"
 	PoolWaiting = "waiting"
@@ -105,7 +105,8 @@ const (
 	PoolDead    = "dead"
 )
 
-// TaskStarted reports whether a task below PoolGiven has started, given the version of its znode.
+// TaskStarted reports whether an assigned task has started, given the version of its znode below
+// PoolAssigned.
 func TaskStarted(version int32) bool { return version > 0 }
 
 // WorkerName returns the name of a pool's worker without the suffix that makes it unique.

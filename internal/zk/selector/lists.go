@@ -51,8 +51,9 @@ func expandBraces(text string) (expanded []string) {
 	return expanded
 }
 
-// FromLists returns what each member of an unmatched list may have meant: a path in the tree at root, a path
-// in the source tree at other, or a path relative to root.
+// ListCorrections suggests corrections for unmatched patterns that look like a list of paths, such as
+// "/a,/b". It returns each possible meaning of each path: as written, rebased from the source tree at other
+// to the tree at root, and relative to root.
 func (t *Tally) FromLists(root, other string) (all []Misspelt) {
 	for _, s := range t.patterns() {
 		members := listMembers(s.text)

@@ -1,8 +1,9 @@
-// Package selector warns about command-line patterns, mappings and identities that match nothing. Without a
-// warning, a typo in one of them would look like success.
+// Package selector warns about selectors that match nothing. A selector is a command-line argument that picks
+// out data, such as a path pattern or an ACL identity. Without a warning, a typo in a selector would look
+// like success.
 //
-// A command registers its selectors with a [Tally], which is passed in the context to the code that does the
-// matching.
+// A command registers its selectors with a [Tracker], which is passed in the context to the code that does
+// the matching.
 package selector
 
 import (
@@ -17,7 +18,7 @@ type Selector struct {
 	miss      string // warning to show if nothing matches
 	hit       atomic.Bool
 	warned    atomic.Bool
-	mayBeIdle func() bool       // if set, reports whether a miss is no sign of a mistake
+	mayBeIdle func() bool       // if set and it returns true, there is no warning for matching nothing
 	inValue   func([]byte) bool // set only for selectors that match inside values
 }
 
@@ -27,10 +28,11 @@ func (s *Selector) Hit() { s.hit.Store(true) }
 // isPending reports whether the selector has neither matched nor been warned about.
 func (s *Selector) isPending() bool { return !s.hit.Load() && !s.warned.Load() }
 
-// Tally holds the selectors of one command. A nil Tally is empty.
+// Tracker records which selectors of one command have matched. A nil Tracker is empty.
 type Tally struct {
-	// Unattended suppresses the warning for a plausible subtree pattern. Its znodes may exist only at times,
-	// as locks do, and under cron every warning is an email.
+	// Unattended indicates that no user is watching. An unmatched subtree pattern then gets a warning only if
+	// it looks like a mistake. The pattern may be meant for short-lived znodes such as locks, and under cron
+	// every warning is an email.
 	Unattended bool
 
 	warn    func(string)
@@ -41,7 +43,7 @@ type Tally struct {
 	subtrees []*subtreePattern
 }
 
-// New returns a Tally that gives its warnings to warn.
+// New returns a Tracker that calls warn with each warning.
 func New(warn func(string)) *Tally { return &Tally{warn: warn} }
 
 type key struct{}
@@ -49,16 +51,18 @@ type key struct{}
 // With returns a context that carries t.
 func With(ctx context.Context, t *Tally) context.Context { return context.WithValue(ctx, key{}, t) }
 
-// From returns the Tally of a context, or nil.
+// From returns the Tracker in ctx, or nil.
 func From(ctx context.Context) *Tally {
 	t, _ := ctx.Value(key{}).(*Tally)
 	return t
 }
 
-// Add registers a selector. The caller must call Hit for a match; otherwise miss is shown as a warning.
+// Add registers a selector. Unless the caller calls [Selector.RecordMatch], [Tracker.WarnUnmatched] shows
+// noMatchWarning.
 func (t *Tally) Add(miss string) *Selector { return t.AddInValues(miss, nil) }
 
-// AddInValues registers a selector that matches if has returns true for any value passed to [Tally.SeeValue].
+// AddValueSelector is like [Tracker.Add] for a selector that is tested against znode values. It counts as
+// matched if matches returns true for any value passed to [Tracker.ObserveValue].
 func (t *Tally) AddInValues(miss string, has func([]byte) bool) *Selector {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -67,7 +71,7 @@ func (t *Tally) AddInValues(miss string, has func([]byte) bool) *Selector {
 	return s
 }
 
-// SeeValue tests data against the selectors registered with [Tally.AddInValues].
+// ObserveValue tests data against the selectors registered with [Tracker.AddValueSelector].
 func (t *Tally) SeeValue(data []byte) {
 	for _, s := range t.selectors() {
 		if s.inValue != nil && s.isPending() && s.inValue(data) {

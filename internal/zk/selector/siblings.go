@@ -18,6 +18,7 @@ type patternName struct {
 	exists, hasLookalike bool
 }
 
+// addSpelling registers text as one way to write the pattern, and tracks its components for typo detection.
 func (s *subtreePattern) addSpelling(text string) {
 	s.spellings = append(s.spellings, text)
 	p, err := pattern.ParseSubtrees(text)
@@ -64,6 +65,8 @@ func (n *patternName) isChildOfParent(znode string) bool {
 	return n.parent.Match(path.Dir(znode))
 }
 
+// looksLikeTypo reports whether a component of s matched no znode, although a znode in its position has a
+// similar name.
 func (t *Tally) resemblesSibling(s *subtreePattern) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

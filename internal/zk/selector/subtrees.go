@@ -23,8 +23,8 @@ type subtreePattern struct {
 	names      []*patternName // the components of all spellings
 }
 
-// AddSubtrees registers the subtree pattern text, given with flag. The nothing argument, such as "no znode",
-// completes the warning "FLAG TEXT matches ...". Malformed patterns are ignored.
+// AddSubtrees registers the subtree pattern text, which the user passed with flag. noMatchPhrase, such as "no
+// znode", completes the warning "FLAG TEXT matches ...". Malformed patterns are ignored.
 func (t *Tally) AddSubtrees(flag, text, nothing string) {
 	p, err := pattern.ParseSubtrees(text)
 	if err != nil {
@@ -72,12 +72,12 @@ func (t *Tally) HasPendingPatterns() bool {
 	return slices.ContainsFunc(t.patterns(), func(s *subtreePattern) bool { return s.isPending() })
 }
 
-// NotePartialSearch records that some znodes were not tested against the subtree patterns. A plausible
-// pattern may match one of them, so it gets no warning.
+// NotePartialSearch records that some znodes were not tested against the subtree patterns. An unmatched
+// pattern might have matched one of those znodes, so it gets a warning only if it looks like a mistake.
 func (t *Tally) NotePartialSearch() { t.partial.Store(true) }
 
-// NameUnmatchedPatterns passes the warning for each unmatched subtree pattern to warn, even if the pattern is
-// plausible. Call it before deleting znodes that a pattern may have been meant to protect.
+// WarnUnmatchedPatterns calls warn for each unmatched subtree pattern, even if the pattern does not look like
+// a mistake. Call it before deleting znodes that a pattern may have been meant to protect.
 func (t *Tally) NameUnmatchedPatterns(warn func(string)) {
 	for _, s := range t.patterns() {
 		if !s.hit.Load() && !s.warned.Swap(true) {
@@ -135,11 +135,11 @@ func (t *Tally) ForBothTrees(patterns []string, root, other string) []string {
 	return both
 }
 
-// Misspelt pairs an unmatched pattern with its probable meaning: the same pattern relative to the tree's
-// root, as git and rsync would interpret it.
+// Correction pairs an unmatched pattern (Given) with the pattern that the user probably intended (Meant).
+// Typically the user wrote it relative to the tree's root, as git and rsync would interpret it.
 type Misspelt struct {
 	Flag, Given, Meant string
-	List               string // if Given is a list: one flag for each member, quoted for sh
+	List               string // if Given lists several paths: the flag repeated for each path, quoted for sh
 
 	*pattern.Path // Meant, parsed
 }

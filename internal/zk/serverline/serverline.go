@@ -20,7 +20,7 @@ import (
 const Prefix = "server."
 
 var (
-	// ErrForm means that a value has too few or too many parts.
+	// ErrSyntax means that a server line has too few or too many colon-separated fields.
 	ErrForm = errors.New("it is not of the form HOST:PORT:ELECTION[:participant|observer][;[CLIENTHOST:]CLIENTPORT]")
 	// ErrPortRange means that a port is outside 0 to 65535. Apache ZooKeeper returns a different error code
 	// for this than for other syntax errors.
@@ -142,7 +142,7 @@ func splitHost(text string) []string {
 	return append([]string{host}, strings.Split(rest, ":")...)
 }
 
-// Line is a server's line with its addresses as they were written.
+// Line is a server.ID line whose addresses have not been parsed or validated.
 type Line struct {
 	ID       int64
 	Peer     string // without the role

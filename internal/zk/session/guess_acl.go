@@ -5,15 +5,18 @@ import (
 	"errors"
 )
 
-// ErrACLNeeded means that the session cannot skip the ACL read as [GuessACL] requests. Nothing was sent.
+// ErrACLNeeded means that a write with a context from [AssumeOpenACL] was not sent, because the session
+// cannot skip reading the ACL.
 var ErrACLNeeded = errors.New("the session has to read the ACL first")
 
 type guessKey struct{}
 
-// GuessACL returns a context for creating znodes that hold nothing sensitive, so that the round trip to read
-// the recipe's ACL can be skipped. The session assumes an open ACL, and restricts the znodes afterwards if
-// that was wrong. If the session has credentials, TLS or a default ACL, the write fails with [ErrACLNeeded]
-// instead.
+// AssumeOpenACL returns a context that saves a round trip when a recipe, such as a queue, creates znodes. New
+// znodes normally copy the ACL of the recipe's root znode, which must be read first. With this context, the
+// session assumes that the ACL is open, and restricts the new znodes afterwards if it was not. Use it only
+// for znodes that hold nothing sensitive.
+//
+// If the session has credentials, TLS or a default ACL, the write fails with [ErrACLNeeded] instead.
 func GuessACL(ctx context.Context) context.Context { return context.WithValue(ctx, guessKey{}, true) }
 
 // GuessesACL reports whether ctx is from [GuessACL].

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// The errors that the loop acts on. Package ops exports them.
+// The errors that make a [Loop] dial again. Package ops re-exports them.
 var (
 	ErrNoServer = errors.New("no server can be reached")
 	ErrExpired  = errors.New("session expired")
@@ -55,7 +55,8 @@ type Loop[C Conn[C]] struct {
 // Borrow makes conn the current session. The loop does not close it.
 func (l *Loop[C]) Borrow(conn C) { l.current, l.borrowed = conn, true }
 
-// Current returns the session on which Run has succeeded.
+// Current returns the current session without opening one. After Run succeeds, it is the session that the
+// work used.
 func (l *Loop[C]) Current() C { return l.current }
 
 // Run calls work with the current session. Whenever work fails because the session was lost, Run calls it

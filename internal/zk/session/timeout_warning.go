@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// safeSessionTimeout is how long a server that has lost the leader keeps its clients: five ticks of
-// two seconds, unless configured otherwise.
+// safeSessionTimeout is the shortest session timeout that gets no warning. It is how long a server that has
+// lost contact with the leader keeps its clients connected: usually five ticks of two seconds.
 const safeSessionTimeout = 10 * time.Second
 
 // TimeoutWarning returns a warning if the session timeout is below the servers' minimum or too short for a

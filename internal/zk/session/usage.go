@@ -2,15 +2,16 @@ package session
 
 import "context"
 
-// usage is a context value that indicates how long the session is needed. Each level takes effect only on top
-// of the previous one, so both the program and the command must opt in before a session is discarded.
+// lifetime is a context value that indicates how long the session is needed. Each level below allows the
+// session to be closed sooner. A level can be set only on a context that has the previous level, so both the
+// main program and the individual command must opt in before a session is closed early.
 type usage int
 
 const (
-	shared usage = iota
-	ownedByProgram
-	oneShot
-	closeAfterRead
+	shared         usage = iota // the default: other code may keep using the session
+	ownedByProgram              // set by OwnedByProgram
+	oneShot                     // set by OneShot
+	closeAfterRead              // set by LastRead
 )
 
 type usageKey struct{}
@@ -20,8 +21,8 @@ func usageOf(ctx context.Context) usage {
 	return u
 }
 
-// advance sets the usage level of ctx to the given level, provided that ctx already has at least the
-// preceding level.
+// withLifetime returns a context with the given level if ctx has at least the preceding level. Otherwise it
+// returns ctx unchanged.
 func advance(ctx context.Context, to usage) context.Context {
 	if usageOf(ctx) < to-1 {
 		return ctx

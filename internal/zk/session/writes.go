@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// Writes tracks which of the writes sent with a context were answered. Retry loops and concurrent calls
-// often return the context's error in place of a write's, so the final error alone does not show whether an
-// interrupted command may have changed something. A nil *Writes tracks nothing.
+// WriteTracker records whether the writes sent with a context were answered. Retry loops and concurrent calls
+// often return the context's error in place of the write's error, so the final error alone does not show
+// whether an interrupted command may have changed something. A nil *WriteTracker records nothing.
 type Writes struct {
 	mu           sync.Mutex
 	unanswered   bool
 	unansweredAt time.Duration // when the client last gave up on a reply
-	continued    bool          // a write sent after that was answered
+	continued    bool          // a write sent after unansweredAt was answered
 }
 
 type writesKey struct{}
@@ -53,8 +53,8 @@ func (w *Writes) AnyUnanswered() bool {
 	return w.unanswered
 }
 
-// InDoubt reports whether a write got no reply and the work has not written successfully since. Work that
-// continues to write has either found out what happened or safely repeated the write.
+// OutcomeUnknown reports whether a write got no reply and no later write was answered. A caller that
+// continues to write is assumed to have found out what happened, or to have retried the write safely.
 func (w *Writes) InDoubt() bool {
 	if w == nil {
 		return false

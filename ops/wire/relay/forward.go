@@ -20,7 +20,7 @@ const (
 	maxReusedBuffer = 1 << 20  // larger frame buffers are not reused
 )
 
-// ErrTLSClient is the reason of a [FrameError] when a client begins a TLS handshake.
+// ErrTLSClient is wrapped in a [FrameError] when a client sends a TLS handshake instead of a ZooKeeper frame.
 var ErrTLSClient = errors.New("it is a TLS handshake")
 
 // forwarder copies frames in both directions for one link.
@@ -34,7 +34,7 @@ type forwarder[T any] struct {
 	toClient, toServer     *bufio.Writer
 
 	mu      sync.Mutex
-	pending []pending[T] // oldest first; pings and auth requests share fixed xids
+	pending []pending[T] // unanswered requests, oldest first; not a map, because pings and auth requests reuse fixed xids
 	backlog *backlog
 }
 
@@ -74,7 +74,7 @@ func (f *forwarder[T]) run(dial func(context.Context) (net.Conn, error)) error {
 	isWord := !slices.ContainsFunc(head, func(b byte) bool { return b < 'a' || b > 'z' })
 	if isWord {
 		if text, answered := f.handler.Word(string(head)); answered {
-			_, _ = io.WriteString(client, text) // the connection ends anyway
+			_, _ = io.WriteString(client, text) // the connection is closed next in any case
 			return ErrSevered
 		}
 	}
@@ -114,7 +114,7 @@ func (f *forwarder[T]) forwardWord(server net.Conn) error {
 		_, _ = io.Copy(f.link.client, answer)
 		f.link.end(ErrServerClosed)
 	})
-	_, _ = io.Copy(server, f.fromClient) // 'stmk' has an argument
+	_, _ = io.Copy(server, f.fromClient) // copy everything, because the word stmk is followed by an argument
 	if f.linger > 0 && sleep(unanswered, time.Now().Add(f.linger)) {
 		f.link.end(ErrClientClosed)
 	}
@@ -123,7 +123,7 @@ func (f *forwarder[T]) forwardWord(server net.Conn) error {
 
 // forwardRequests copies frames from the client to the server. It returns the reason for closing the link.
 func (f *forwarder[T]) forwardRequests() error {
-	defer f.toServer.Flush() //nolint:errcheck // the link ends anyway
+	defer f.toServer.Flush() //nolint:errcheck // the link is closed next in any case
 	var buf []byte
 	for first := true; ; first = false {
 		f.backlog.awaitRoom(f.link.ctx, f.toServer.Flush)
@@ -164,7 +164,7 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 	case fate.Action == Drop:
 		return nil
 	case fate.Answer != nil && isConnect:
-		_, _ = f.link.client.Write(wire.Frame(fate.Answer.Body)) // the connection ends anyway
+		_, _ = f.link.client.Write(wire.Frame(fate.Answer.Body)) // the connection is closed next in any case
 		return ErrCut
 	case fate.Answer != nil:
 		fate.Instead = noopRequest
@@ -187,7 +187,7 @@ func (f *forwarder[T]) forwardRequest(frame []byte, isConnect bool) error {
 
 // forwardReplies copies frames from the server to the client. It returns the reason for closing the link.
 func (f *forwarder[T]) forwardReplies() error {
-	defer f.toClient.Flush() //nolint:errcheck // the link ends anyway
+	defer f.toClient.Flush() //nolint:errcheck // the link is closed next in any case
 	var (
 		buf      []byte
 		answered int64 // replies since the last flush

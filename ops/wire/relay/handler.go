@@ -6,8 +6,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Handler inspects and controls the frames of one connection. Request and Reply run on separate goroutines.
-// Blocking in either one delays later frames in that direction.
+// Handler inspects and controls the frames of one connection. T is the state that the handler keeps for each
+// request until its reply arrives. Request and Reply run on separate goroutines. Blocking in either one
+// delays later frames in that direction.
 type Handler[T any] interface {
 	// Word is called for a four-letter word. If answered is false, the word is forwarded to the server.
 	Word(word string) (text string, answered bool)
@@ -26,7 +27,7 @@ type Request struct {
 	Frame
 }
 
-// Reply is a frame of the server. A handler may change its header, and call SetBody.
+// Reply is a frame from the server. A handler may modify its header, and replace its body with SetBody.
 type Reply struct {
 	wire.ReplyHeader // zero in the reply to the connect request
 	Frame
@@ -46,7 +47,7 @@ func (r *Reply) SetBody(body []byte) { r.Body, r.Size = body, r.Size-len(r.Body)
 
 // Flush sends earlier frames that are still buffered in the same direction. A handler must call it before
 // blocking.
-func (f *Frame) Flush() { _ = f.out.Flush() } // the writer keeps the error for the next frame
+func (f *Frame) Flush() { _ = f.out.Flush() } // bufio.Writer errors are sticky, so the next flush reports it
 
 // Action tells the relay how to handle a frame.
 type Action int

@@ -52,7 +52,7 @@ type Link struct {
 	delivered   chan struct{} // signalled when undelivered reaches 0
 }
 
-// silence lasts until a deadline, or until its context is done.
+// silence is a period in which a link forwards nothing. It lasts until the deadline or until ctx is done.
 type silence struct {
 	ctx   context.Context
 	until time.Time
@@ -65,7 +65,7 @@ func newLink(client net.Conn) *Link {
 	return l
 }
 
-// Client is the address of the client.
+// Client returns the client's network address.
 func (l *Link) Client() string { return l.client.RemoteAddr().String() }
 
 // Silence holds back all traffic in both directions, including a connection close, until the given time. If
@@ -101,8 +101,8 @@ func sleepOrWake(ctx context.Context, until time.Time, wake <-chan struct{}) boo
 	}
 }
 
-// Drain waits until the client has been sent the replies to all earlier requests, or until the limit. Only
-// [Handler.Request] may call it, after [Frame.Flush].
+// Drain waits, for at most limit, until the replies to all earlier requests have been sent to the client. A
+// handler may call it only from [Handler.Request], after [Frame.Flush].
 func (l *Link) Drain(limit time.Duration) {
 	ctx, cancel := context.WithTimeout(l.ctx, limit)
 	defer cancel()
@@ -126,7 +126,7 @@ func (l *Link) countDelivered(replies int64) {
 // awaitEndOfSilence blocks while the link is silenced. It calls flush before blocking.
 func (l *Link) awaitEndOfSilence(flush func() error) {
 	if s := l.silence.Load(); s != nil && s.ctx.Err() == nil && time.Now().Before(s.until) {
-		_ = flush() // the writer keeps the error for the next frame
+		_ = flush() // bufio.Writer errors are sticky, so the next flush reports it
 		sleepOrWake(l.ctx, s.until, s.ctx.Done())
 	}
 }

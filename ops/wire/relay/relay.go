@@ -15,10 +15,12 @@ import (
 	"time"
 )
 
-// DefaultMaxRequest is far above any jute.maxbuffer in use, so that the server decides what is too long.
+// DefaultMaxRequest is the default limit on a client frame, in bytes. It is far above any usual
+// jute.maxbuffer, so that the server's limit applies rather than the relay's.
 const DefaultMaxRequest = 64 << 20
 
-// acceptPause is the wait after a failed accept, as when file descriptors have run out.
+// acceptRetryDelay is the delay after Accept fails, for example because the process has run out of file
+// descriptors.
 const acceptPause = 50 * time.Millisecond
 
 // Config configures a relay. T is the per-request state that a handler keeps until the reply arrives.
@@ -38,7 +40,7 @@ func TCP(server string) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "tcp", server) }
 }
 
-// Relay serves one listener.
+// Relay accepts clients on one listener and forwards their connections to the server.
 type Relay struct {
 	listener           net.Listener
 	accepting, serving sync.WaitGroup
@@ -75,7 +77,7 @@ func Start[T any](listener net.Listener, cfg Config[T]) *Relay {
 	return r
 }
 
-// Addr is the address for clients.
+// Addr returns the address that clients should connect to.
 func (r *Relay) Addr() string { return r.listener.Addr().String() }
 
 // Links returns the current connections.

@@ -24,7 +24,7 @@ type transfer struct {
 	buf     []byte
 	done    int
 	errno   syscall.Errno
-	attempt func(fd uintptr) bool // the try method value, cached to avoid allocations
+	attempt func(fd uintptr) bool // the trySyscall method value, cached to avoid allocations
 }
 
 // streamOf returns the fastest available io.ReadWriter for conn. One goroutine may read while another writes.
@@ -42,7 +42,8 @@ func streamOf(conn net.Conn) io.ReadWriter {
 	return s
 }
 
-// try returns false if the socket is not ready.
+// trySyscall performs the read or write and stores the result in t. It returns false if the socket is not
+// ready.
 func (t *transfer) try(fd uintptr) bool {
 	for {
 		n, _, errno := syscall.RawSyscall(t.call, fd, uintptr(unsafe.Pointer(&t.buf[0])), uintptr(len(t.buf))) //nolint:gosec // as package syscall does

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Patience is the timeout for every wait, and for a client's connection after its last request. Only a
-// failing test reaches it.
+// Patience is the general timeout for tests. A Client also resets its connection's deadline to it with each
+// request. It is long enough that only a failing test reaches it.
 const Patience = 2 * time.Minute
 
 // Reply is one frame from a server, split into header and body.
@@ -27,7 +27,7 @@ type Reply struct {
 	Body []byte
 }
 
-// Client is one connection. Its methods fail the test on an error, unless they return it.
+// Client is a raw connection to a server. Methods without an error result fail the test if an error occurs.
 type Client struct {
 	t    testing.TB
 	br   *bufio.Reader
@@ -89,7 +89,7 @@ func Connect(t testing.TB, addr string, timeoutMS int32) *Client {
 	return nil
 }
 
-// Send sends one request and returns its xid. A record of nil is an empty body.
+// Send sends one request and returns its xid. If r is nil, the request has no body.
 func (c *Client) Send(op wire.Op, r wire.Record) int32 {
 	c.t.Helper()
 	c.xid++
@@ -105,17 +105,17 @@ func (c *Client) Send(op wire.Op, r wire.Record) int32 {
 	if r != nil {
 		frame = wire.Frame(&h, r)
 	}
-	_ = c.Conn.SetDeadline(time.Now().Add(Patience)) // the write reports a closed connection
+	_ = c.Conn.SetDeadline(time.Now().Add(Patience)) // if the connection is closed, Write reports that
 	if _, err := c.Conn.Write(frame); err != nil {
 		c.t.Fatalf("send %v: %v", op, err)
 	}
 	return xid
 }
 
-// Frame reads the next frame, whatever it is.
+// Frame reads the next frame without decoding it.
 func (c *Client) Frame() ([]byte, error) { return wire.ReadFrame(c.br, 64<<20, nil) }
 
-// TryRecv reads the next frame after the handshake.
+// TryRecv reads the next reply or watch event.
 func (c *Client) TryRecv() (Reply, error) {
 	frame, err := c.Frame()
 	if err != nil {

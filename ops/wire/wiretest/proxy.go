@@ -72,7 +72,8 @@ func (p *Proxy) Peek() Counts {
 	return maps.Clone(p.counts)
 }
 
-// Hold delays all replies and events until Release. Requests that arrive meanwhile are therefore pipelined.
+// Hold delays all replies and events until Release. A test can use it to show that a client pipelines
+// requests, by counting those that arrive meanwhile.
 func (p *Proxy) Hold() { p.set(func() { p.held = true }) }
 
 // Release undoes Hold.
@@ -141,7 +142,7 @@ type request struct {
 	refused bool // answered by the proxy, so exempt from reply faults
 }
 
-// Word leaves four-letter words without an answer.
+// Word makes the relay close the connection without responding to the four-letter word.
 func (connection) Word(string) (text string, answered bool) { return "", true }
 
 func (c connection) Request(r relay.Request) (relay.Fate, request) {
@@ -177,7 +178,8 @@ func (c connection) Request(r relay.Request) (relay.Fate, request) {
 	return relay.Fate{}, request{op: r.Op, counted: true}
 }
 
-// isProbe reports whether a request is part of server detection. d must be positioned at the request body.
+// isProbe reports whether package ops sent a request only to detect the server implementation. d must be
+// positioned at the request body.
 func isProbe(op wire.Op, d wire.Decoder) bool {
 	if op != wire.OpExists {
 		return false

@@ -13,8 +13,8 @@ func (r Request) IsOld() bool {
 	return !newer(r.Op) && !slices.ContainsFunc(r.Ops, func(m wire.MultiOp) bool { return newer(m.Op) })
 }
 
-// Keeper returns rules that imitate ClickHouse Keeper, with or without its feature multiRead. The proxies
-// for the servers of one ensemble must share the rules.
+// Keeper returns rules that make a ZooKeeper server look like ClickHouse Keeper, with or without multiRead
+// support. The rules are stateful, so the proxies for all servers of an ensemble must share one Rules value.
 func Keeper(multiRead bool) Rules {
 	own := map[string]string{
 		"/keeper/api_version":   "2",

@@ -13,7 +13,7 @@ import (
 // July 2025 to September 2026, which drop world:anyone:cdrwa even from a longer list.
 type keeperStore struct {
 	mu          sync.Mutex
-	childWrites map[string]int32 // by parent: Keeper adds each setData of a child to cversion
+	childWrites map[string]int32 // number of setData calls on each znode's children, which Keeper includes in cversion
 }
 
 // keeperACL returns the ZooKeeper equivalent of the ACL that Keeper would store. If Keeper would reject the

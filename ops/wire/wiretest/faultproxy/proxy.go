@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// Request is a request of a client, other than a ping.
+// Request describes a client request for [Rules]. Pings are not passed to the rules.
 type Request struct {
 	N    int // 1 for the first request that the proxy has seen
 	Op   wire.Op
@@ -102,7 +102,7 @@ type connection struct {
 
 type pending struct {
 	Fate
-	replied int // connection.replied when the request came
+	replied int // the connection's replyBytes when the request arrived
 }
 
 func (c *connection) Word(word string) (text string, answered bool) {
@@ -118,7 +118,7 @@ func (c *connection) Word(word string) (text string, answered bool) {
 func (c *connection) Request(frame relay.Request) (relay.Fate, *pending) {
 	p := c.proxy
 	if p.rules.Request != nil {
-		frame.Flush() // the rule may block, or act on the server
+		frame.Flush() // send earlier requests first, because the rule may block or contact the server itself
 	}
 	r, d := Request{Op: frame.Op, body: frame.Body}, wire.NewDecoder(frame.Body)
 	switch frame.Op {
@@ -180,7 +180,7 @@ func (p *Proxy) connect(d *wire.Decoder) relay.Fate {
 func (c *connection) Reply(r *relay.Reply, request *pending) relay.Action {
 	p, size := c.proxy, r.Size-4
 	if request != nil && request.Rewrite != nil {
-		r.Flush() // the function may block
+		r.Flush() // send earlier replies first, because Rewrite may block
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
