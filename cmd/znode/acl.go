@@ -38,14 +38,14 @@ With digest:bob alone, zooctl asks for the password. Only its hash is sent.`,
 	}, newACLGet(a), newACLSet(a), newACLAdd(a), newACLRm(a), newACLWhy(a))
 }
 
-// aclEntry is an entry of an ACL in JSON and YAML.
+// aclEntry is the JSON and YAML output for one ACL entry.
 type aclEntry struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`
 	Perms  string `json:"perms"`
 }
 
-// znodeACL is the ACL of a znode in JSON and YAML.
+// znodeACL is the JSON and YAML output for one znode's ACL.
 type znodeACL struct {
 	Path    string     `json:"path"`
 	Version int32      `json:"version"`

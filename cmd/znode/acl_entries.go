@@ -66,7 +66,8 @@ func addMapACL(cmd *cobra.Command, maps *[]string) {
 	cmd.Flags().StringArrayVar(maps, "map-acl", nil, "`OLD=NEW`: replace one SCHEME:ID with another in all ACLs, written as in 'acl rm' and 'acl set'; auth: is the identity of --auth; may be repeated")
 }
 
-// aclMap returns a function that replaces entries of ACLs, or nil without maps.
+// parseACLMap parses the --map-acl values and returns a function that applies them to an ACL. It returns nil
+// if there are none.
 func aclMap(a *cli.App, cmd *cobra.Command, maps []string) (func([]wire.ACL) []wire.ACL, error) {
 	if len(maps) == 0 {
 		return nil, nil

@@ -39,7 +39,8 @@ last entry stays, because servers refuse an empty ACL.`,
 	return cmd
 }
 
-// countedRemoval returns the edit that removes identities, and records which of them it finds.
+// removeIdentitiesEdit returns an edit that removes ids from an ACL. It records matches in tally, which later
+// warns about identities that were never found.
 func countedRemoval(tally *selector.Tally, ids []aclparse.Identity) acl.Edit {
 	var spellings []string
 	hits := make([]*selector.Selector, len(ids))

@@ -72,8 +72,8 @@ func permitTable(all []acl.Permit) render.View {
 	}}
 }
 
-// tallyIdentities records which of ids appear in the ACL of a znode or its parent, so that the others can be
-// reported.
+// recordIdentityMatches records which of ids appear in the ACL of a znode or its parent. tally later warns
+// about those that do not, since they may be typos.
 func tallyIdentities(ctx context.Context, conn *ops.Conn, tally *selector.Tally, path string, ids []aclparse.Identity) error {
 	if len(ids) == 0 {
 		return nil

@@ -18,7 +18,7 @@ func (p *adminPort) flag(cmd *cobra.Command) {
 	cmd.Flags().Var(p, "admin-port", "also ask the AdminServers at port `N`, usually 8080, for the addresses of clients")
 }
 
-// Set parses s.
+// Set implements pflag.Value.
 func (p *adminPort) Set(s string) error {
 	n, err := strconv.ParseUint(s, 10, 16)
 	if err != nil || n == 0 {

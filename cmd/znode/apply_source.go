@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// parseSource reads the first argument of plan and apply.
+// parseSource parses the source argument of plan and apply. An existing local file takes precedence over a
+// znode with the same path.
 func parseSource(env *location.Env, args []string) location.Side {
 	_, err := os.Lstat(args[0])
 	// An absolute path can mean a znode only if PATH is given. Otherwise the subtree would be applied to
@@ -28,7 +29,8 @@ func parseSource(env *location.Env, args []string) location.Side {
 	return env.Parse(args[0])
 }
 
-// openSource opens the current state of the source and records its unreadable znodes in w.unread.
+// openSource opens the current state of the source. If a live source has unreadable znodes, it stores that
+// error in w.sourceReadErr and returns the rest.
 func (w *applyFlags) openSource(a *cli.App, cmd *cobra.Command) (backup.Tree, func(), error) {
 	env := w.source.Env
 	if w.source.Local() {
@@ -69,7 +71,7 @@ func rejectOverlap(ctx context.Context, cmd *cobra.Command, from, to location.Si
 	return err
 }
 
-// isPipe reports whether a source can be read only once.
+// isPipe reports whether name refers to stdin or a named pipe, which can be read only once.
 func isPipe(name string) bool {
 	info, err := os.Stat(name)
 	return name == "-" || (err == nil && info.Mode()&fs.ModeNamedPipe != 0)

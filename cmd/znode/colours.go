@@ -12,7 +12,7 @@ import (
 // hasColours reports whether the output is coloured.
 func hasColours(a *cli.App) bool { return isHumanOutput(a) && palette.Enabled(a.Shell.Getenv) }
 
-// styleOf returns the style for the name of a znode, whose Stat may be unknown.
+// znodeNameStyle returns the colour style for a znode's name. s is nil if the Stat is unknown.
 func styleOf(s *ops.Stat) palette.Style {
 	switch {
 	case s == nil:
@@ -24,8 +24,8 @@ func styleOf(s *ops.Stat) palette.Style {
 	return palette.Plain
 }
 
-// withStatsIfShort adds the Stat to each entry of a short list. Unlike withIndicators, it streams a long list
-// instead of buffering it.
+// withStatsIfShort adds the Stat to each entry, so that the names can be coloured. A list of more than
+// maxDecoratedEntries is streamed unchanged, because each Stat costs a request.
 func withStatsIfShort(ctx context.Context, conn *ops.Conn, found iter.Seq2[ops.Entry, error]) iter.Seq2[ops.Entry, error] {
 	return func(yield func(ops.Entry, error) bool) {
 		var held []ops.Entry

@@ -26,7 +26,7 @@ type createFlags struct {
 
 	value  cli.Value
 	acl    []string
-	script cli.HoldFor
+	script cli.HoldFor // --pid: the ephemeral znode lives until this process exits
 }
 
 func newCreate(a *cli.App) *cobra.Command {
@@ -120,7 +120,7 @@ func (c *createFlags) create(a *cli.App, cmd *cobra.Command, path string, value 
 			return &cli.Failure{Err: err, Hint: "the servers must know the scheme of each entry, and auth: needs --auth"}
 		case errors.Is(err, ops.ErrNoNode):
 			return missingParent(err, parent)
-		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a longer reason names a server without TTLs
+		case errors.Unwrap(err) == ops.ErrUnsupported && c.TTL > 0: //nolint:errorlint // a wrapped ErrUnsupported already explains that the server lacks TTLs
 			return &cli.Failure{Err: err, Hint: "every server needs the property zookeeper.extendedTypesEnabled=true for a TTL"}
 		case err != nil:
 			return err
@@ -142,16 +142,17 @@ func missingParent(err error, parent string) error {
 	return &cli.Failure{Err: err, Hint: "the parent " + parent + " does not exist; add -p to create it", HintFlag: "parents"}
 }
 
-// warnOfUnreadStdin warns if stdin was evidently meant as the value of the empty znode at path. A pipe from the
-// system's shell does not count, because it may be feeding a "while read" loop.
+// warnOfUnreadStdin warns if the user redirected stdin but omitted the "-" argument, so that the znode at
+// path is empty. A pipe inherited from the calling shell causes no warning, because it may be feeding a
+// "while read" loop.
 func warnOfUnreadStdin(ctx context.Context, a *cli.App, path string) {
 	if input.IsRedirected(ctx) || (!a.Shell.InShell && input.IsUnreadFile(a.In)) {
 		a.Warn(cli.Label("create", path) + `stdin is ignored unless the value is "-", so the znode is empty; ` + a.Addressed(storeStdin.With(path)))
 	}
 }
 
-// warnOfACL warns if the new ACL lists the session's user with a different password. It sends no request for
-// any other ACL.
+// warnOfACL warns about a probably mistyped password: the new ACL lists the session's user, but with a
+// different password hash. It does nothing if the session has no digest identity.
 func (c *createFlags) warnOfACL(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string) error {
 	if len(conn.Identities()) == 0 {
 		return nil

@@ -36,10 +36,11 @@ func isRaw(a *cli.App) bool { return !a.Terminal && cmp.Or(a.Output, "text") == 
 type decompressor struct {
 	view     valueView
 	failures *ops.Failures
-	skipped  int // compressed values skipped because view.encoding does not match
+	skipped  int // number of values left compressed because --decode does not cover their format
 }
 
-// all yields the visits with their values decompressed. A corrupt or oversized value counts as unreadable.
+// decompressAll yields the visits with their values decompressed. A corrupt or oversized value is added to
+// e.failures.
 func (e *decompressor) all(visits iter.Seq2[ops.Visit, error]) iter.Seq2[ops.Visit, error] {
 	return func(yield func(ops.Visit, error) bool) {
 		for v, err := range visits {
@@ -65,7 +66,7 @@ func (e *decompressor) decompress(data []byte) ([]byte, error) {
 		return e.view.transform(data)
 	case found != "":
 		e.skipped++
-	case asked == "snappy": // the snappy block format has no magic number
+	case asked == "snappy": // raw snappy blocks have no magic number, so just try to decode
 		if plain, err := e.view.transform(data); err == nil {
 			return plain, nil
 		}

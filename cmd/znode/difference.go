@@ -14,7 +14,7 @@ import (
 // difference is the output of diff and plan for one znode.
 type difference = backup.Description
 
-// differencesView returns the view of a stream of differences.
+// differencesView renders each difference as one row, followed by its diff lines.
 func differencesView(events func(func(difference, error) bool)) render.View {
 	return render.Stream[difference]{
 		Events: events,
@@ -27,16 +27,17 @@ func differencesView(events func(func(difference, error) bool)) render.View {
 	}
 }
 
-// ignoreFlags is the value of --ignore.
+// ignoreFlags holds the parsed --ignore values.
 type ignoreFlags struct {
 	backup.Ignore
 
-	fields []string
+	fields []string // JSON fields, such as .host
 }
 
 const ignoreHelp = "`WHAT`: ignore differences in: acl, newline (at the end of a value), /PATTERN (subtrees)"
 
-// parseIgnore reads --ignore of the commands that compare two trees.
+// parseIgnoreForCompare parses --ignore for diff, plan and apply. fields says whether .FIELD values are
+// allowed. It registers each pattern and field so that the user is warned if it matches nothing.
 func parseIgnore(a *cli.App, cmd *cobra.Command, values []string, fields bool) (ignoreFlags, error) {
 	g, err := readIgnored(cmd, values, fields)
 	for _, text := range g.Paths {
@@ -78,7 +79,7 @@ const noCountersHelp = "omit sequence counters and versions, so that the copy ch
 
 const omitHelp = "`WHAT`: leave out acl, or the subtrees of the source that match /PATTERN; may be repeated"
 
-// parseOmitted reads --ignore of the commands that make a copy.
+// parseIgnoreForCopy parses --ignore for cp and export, which accept only "acl" and path patterns.
 func parseOmitted(a *cli.App, cmd *cobra.Command, values []string) (backup.Ignore, error) {
 	for _, v := range values {
 		if v != "acl" && !strings.HasPrefix(v, "/") {

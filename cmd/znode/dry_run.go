@@ -24,14 +24,14 @@ func addDryRun(cmd *cobra.Command, dryRun *bool) {
 	cmd.Flags().BoolVar(dryRun, "dry-run", false, "change nothing, and print what would change")
 }
 
-// printSteps calls run and prints the writes recorded in the dry-run log of ctx. It returns the error that
-// the real command would fail with. The steps that run reports determine the output order and supply the
-// changes to local files.
+// printDryRun calls run and prints the writes that it recorded in the dryrun.Log of ctx. It returns the error
+// that the real command would fail with. run passes each planned step to report. Those steps determine the
+// output order and supply the changes to local files, which the log does not record.
 func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Step)) error) error {
 	var planned []dryrun.Write
 	actions := map[backup.Action]dryrun.Action{backup.Create: dryrun.Create, backup.Change: dryrun.Change, backup.Delete: dryrun.Delete}
 	failed := run(func(s backup.Step) { planned = append(planned, dryrun.Write{Action: actions[s.Action], Path: s.Path}) })
-	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs { // a DiffersError keeps the whole plan, because its hint promises that list
+	if _, differs := errors.AsType[*backup.DiffersError](failed); !differs { // after a DiffersError, list every planned step so that the user sees which znodes differ
 		planned = inPlannedOrder(dryrun.From(ctx), planned)
 	}
 	steps := func(yield func(plannedStep, error) bool) {
@@ -50,8 +50,8 @@ func printSteps(ctx context.Context, a *cli.App, run func(report func(backup.Ste
 	}})
 }
 
-// inPlannedOrder returns the recorded writes and the planned file changes in plan order. Unplanned writes
-// come first.
+// inPlannedOrder returns the writes in log, plus the planned changes to local files (paths that start with
+// "@"), in the order of planned. Writes that were not planned come first.
 func inPlannedOrder(log *dryrun.Log, planned []dryrun.Write) []dryrun.Write {
 	planned = slices.DeleteFunc(planned, func(w dryrun.Write) bool { return !log.Has(w) && !strings.HasPrefix(w.Path, "@") })
 	foreseen := make(map[dryrun.Write]struct{}, len(planned))

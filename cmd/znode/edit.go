@@ -47,7 +47,7 @@ each of these cases it keeps your text in a file, and names the file.`,
 			if err != nil {
 				return err
 			}
-			if err := g.Admit(); err != nil { // before the user spends time on the text
+			if err := g.Admit(); err != nil { // check the safeguards before the user spends time editing
 				return err
 			}
 			path := a.Path(args[0])
@@ -73,7 +73,7 @@ each of these cases it keeps your text in a file, and names the file.`,
 				return os.RemoveAll(filepath.Dir(file))
 			}
 			if now, readErr := os.ReadFile(file); errors.Is(readErr, os.ErrNotExist) || (readErr == nil && bytes.Equal(now, d.text)) {
-				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there is nothing to keep
+				return errors.Join(err, os.RemoveAll(filepath.Dir(file))) // there are no edits to preserve
 			}
 			a.Notice("edit " + path + ": your text is in " + file)
 			return err

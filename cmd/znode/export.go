@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// exportResult is the result of export in JSON and YAML.
+// exportResult is the JSON and YAML output of export.
 type exportResult struct {
 	Path string `json:"path"`
 	File string `json:"file"`
@@ -83,7 +83,7 @@ Exit codes:
 	return cmd
 }
 
-// exportFile writes a file, and prints the result.
+// exportFile exports the subtree at path to the named file and prints the result.
 func exportFile(ctx context.Context, a *cli.App, conn *ops.Conn, path, name string, opts backup.ExportOptions) error {
 	bar := a.Progress("exported", 0)
 	opts.Progress = bar.Show

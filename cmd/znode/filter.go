@@ -21,7 +21,7 @@ import (
 type condition struct {
 	flag, usage string // an empty usage hides the flag from help
 	add         func(*find.Filter, string) error
-	set         func(*find.Filter) // in place of add, for a flag without a value
+	set         func(*find.Filter) // used instead of applyValue if the flag takes no value
 }
 
 var conditions = []condition{
@@ -69,7 +69,7 @@ func (c condition) addTo(filter *find.Filter, value string) error {
 
 // filterFlags holds the unparsed conditions of find.
 type filterFlags struct {
-	values          map[string]*[]string // by flag
+	values          map[string]*[]string // keyed by flag name
 	switches        map[string]*bool
 	negated         []string // FLAG=VALUE of each condition after a "!"
 	minDepth, depth int

@@ -148,9 +148,10 @@ func (w *findFlags) deleteFound(a *cli.App, cmd *cobra.Command, roots []string, 
 	return cmp.Or(a.Print(render.Silent{Value: map[string]int{"removed": n}}), err)
 }
 
-// pathPlaceholder stands for the path in the arguments of a command.
+// pathPlaceholder is replaced with the znode's path in the arguments of "find -- CMD".
 const pathPlaceholder = "{}"
 
+// checkForEach validates the CMD of "find -- CMD" and its use of {} before the search starts.
 func checkForEach(cmd *cobra.Command, run runner.Command) error {
 	if err := run.Check(); err != nil {
 		return err

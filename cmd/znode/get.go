@@ -25,7 +25,7 @@ import (
 
 const separateValues hints.Hint = "`zooctl get -o json {paths}` keeps them apart, and `zooctl grep --no-path . {paths}` prints the subtrees line by line"
 
-// znode is a znode with its data in JSON and YAML.
+// getResult is the JSON and YAML output of get for one znode.
 type znode struct {
 	Path string `json:"path"`
 	render.Payload
@@ -130,6 +130,7 @@ func (v valueView) transform(data []byte) ([]byte, error) {
 // much memory.
 const maxFormatted = 16 << 20
 
+// tooLargeToFormat reports whether data exceeds maxFormatted bytes once its control characters are escaped.
 func tooLargeToFormat(data []byte) bool {
 	size := len(data)
 	for i := 0; i < len(data) && size <= maxFormatted; i++ {
@@ -140,7 +141,8 @@ func tooLargeToFormat(data []byte) bool {
 	return size > maxFormatted
 }
 
-// valueIterator converts one value at a time, because each may expand to [content.MaxDecoded].
+// valueIterator transforms the values that get has read. It handles one at a time to limit memory use,
+// because each may decompress to [content.MaxDecoded] bytes.
 type valueIterator struct {
 	view  valueView
 	paths []string // paths not yet processed

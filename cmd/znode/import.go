@@ -26,7 +26,7 @@ type importResult struct {
 	Changed    int `json:"changed"`
 	Unchanged  int `json:"unchanged"`
 	Unreadable int `json:"unreadable"` // existing znodes that could not be compared
-	Ephemeral  int `json:"ephemeral"`  // skipped
+	Ephemeral  int `json:"ephemeral"`  // ephemeral znodes in the source, which are skipped
 	Denied     int `json:"denied"`     // unreadable at export time
 }
 
@@ -139,7 +139,7 @@ func runImport(a *cli.App, plan *mutation.Plan) error {
 	return cmp.Or(err, printed)
 }
 
-// importFailure adds the name of the file and a hint.
+// importFailure adds the file name and a hint to a [backup.DiffersError]. It returns other errors unchanged.
 func importFailure(file string, err error) error {
 	if _, differs := errors.AsType[*backup.DiffersError](err); differs {
 		return &cli.Failure{Op: "import", Path: file, Err: err, Hint: transfer.KeepOrOverwrite.With(), HintFlag: "keep-existing"}

@@ -70,7 +70,7 @@ The child zooctl_keep__…, which keeps a value on the path of a lock, is neithe
 				_, l.rateLimited = spec.RateOf(cmd)
 				l.byPattern = hasPattern(a, args, paths)
 				l.full = l.recursive || l.listSelf || isList(a, args, paths)
-				if !l.recursive && !l.long && sortOrders[l.order] == nil && !asksForStat(cmd) && !isHumanOutput(a) { // only the names
+				if !l.recursive && !l.long && sortOrders[l.order] == nil && !asksForStat(cmd) && !isHumanOutput(a) { // only names are needed, so listing the children is the last request
 					ctx = lastRead(ctx, a, paths)
 				}
 				found := orFailures(l.rows(ctx, a, conn, paths, &failures), &failures)
@@ -157,7 +157,7 @@ func (l *lsFlags) view(ctx context.Context, a *cli.App, conn *ops.Conn, found it
 	return namesView(withReadableNames(withIndicators(ctx, a, conn, found)), l.full)
 }
 
-// printWithStats prints a list and the Stat of its parents as one document.
+// printWithStats prints the children and the Stats of their parents as one JSON or YAML document.
 func printWithStats(ctx context.Context, a *cli.App, conn *ops.Conn, found iter.Seq2[ops.Entry, error], parents []string) error {
 	children, err := collect(found)
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// maxAdvance is the flag value for [backup.ImportOptions.MaxAdvance]. A flag value of 0 disables advancing
-// and is stored as -1.
+// maxAdvance is the value of --max-advance, which limits the writes spent on raising version and sequence
+// counters to their exported values. A flag value of 0 is stored as -1, because 0 selects the default in
+// [backup.ImportOptions.MaxAdvance].
 type maxAdvance int64
 
 func addMaxAdvance(cmd *cobra.Command, steps *int64) {
@@ -19,7 +20,7 @@ func addMaxAdvance(cmd *cobra.Command, steps *int64) {
 	cmd.Flags().Var((*maxAdvance)(steps), "max-advance", "`STEPS`: the most writes to spend on restoring counters and versions; 0 restores none")
 }
 
-// Set parses the value.
+// Set implements pflag.Value.
 func (m *maxAdvance) Set(text string) error {
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 {

@@ -108,7 +108,8 @@ Exit codes:
 	return cmd
 }
 
-// mirrorGCPercent keeps the heap near the size of the subtree, which a mirror holds as long as it runs.
+// mirrorGCPercent is the GOGC setting while a mirror runs. A mirror holds the whole subtree in memory, and a
+// low setting keeps the heap close to that size.
 const mirrorGCPercent = 25
 
 func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
@@ -127,7 +128,7 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 		switch {
 		case errors.Is(p.Err, mirror.ErrExtra):
 			a.Notice(filepath.Join(m.dir, p.File) + " is kept: " + p.Err.Error())
-		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // m.preview returns this error itself
+		case m.dryRun && errors.Is(p.Err, ops.ErrNoAuth): // printDryRun reports unreadable znodes itself
 		case m.once && !m.dryRun:
 			failures = append(failures, &ops.Error{Op: "mirror", Path: p.Znode, Err: p.Err})
 		default:
@@ -171,7 +172,8 @@ func (m *mirrorFlags) run(a *cli.App, cmd *cobra.Command) error {
 	if !exists && copied.HasRemoved() {
 		changed.First = []watch.Event{{Time: time.Now(), Kind: watch.Deleted, Path: top, Synthetic: true}}
 	}
-	// Clear the removal marker once the command has handled the deletion. If the subtree exists, the marker
+	// The mirror leaves a marker on disk when it removes files, so that the command still runs after a
+	// restart. Clear the marker once the command has handled the deletion. If the subtree exists, the marker
 	// does not matter, because a restarted mirror runs the command anyway.
 	changed.Save = func(unfinished []watch.Event) error {
 		if _, exists := w.Get(top); exists || len(unfinished) > 0 {
@@ -216,7 +218,7 @@ func (m *mirrorFlags) open(ctx context.Context, a *cli.App) (w *watch.Watcher, e
 	}
 }
 
-// preview lists what a mirror would change.
+// printDryRun lists the files that the mirror would change.
 func (m *mirrorFlags) preview(a *cli.App, cmd *cobra.Command, w *watch.Watcher, top string) error {
 	changes, err := mirror.Preview(w, top, m.dir, m.copy)
 	if err != nil {

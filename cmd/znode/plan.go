@@ -24,7 +24,7 @@ type applyFlags struct {
 	opts   backup.ImportOptions
 	ignore []string
 	maps   []string
-	file   string // "" if the source is a subtree
+	file   string // local source file or directory; "" for other sources
 	source location.Side
 	unread error // failures for the unreadable znodes of a live source
 
@@ -39,7 +39,7 @@ func (w *applyFlags) add(cmd *cobra.Command) {
 	locationflags.AddAt(cmd)
 }
 
-// parse reads the arguments.
+// parse validates the arguments and flags, and fills in w.source and w.opts.
 func (w *applyFlags) parse(a *cli.App, cmd *cobra.Command, args []string) error {
 	w.opts.Overwrite = true
 	env := locationflags.Env(a, cmd)

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// addSync registers --sync; see [syncIfAsked].
+// addSyncFlag registers --sync, which makes the server catch up with the leader before the command reads.
 func addSync(cmd *cobra.Command) {
 	cmd.Flags().Bool("sync", false, "let the server catch up with the leader first")
 }
@@ -57,8 +57,8 @@ func readPaths(a *cli.App, cmd *cobra.Command, args []string, f func(ctx context
 	})
 }
 
-// visibleMatches is like [find.Matches] but omits placeholder znodes unless a pattern asks for them
-// explicitly.
+// visibleMatches expands globs like [find.Matches]. It omits the placeholder znodes that zooctl creates to
+// keep a container from being deleted, unless a pattern asks for them explicitly.
 func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (paths []string, failures ops.Failures, err error) {
 	for _, pattern := range patterns {
 		found, unread, err := find.Matches(ctx, conn, []string{pattern})
@@ -76,10 +76,11 @@ func visibleMatches(ctx context.Context, conn *ops.Conn, patterns []string) (pat
 	return paths, failures, nil
 }
 
-// hasPattern reports whether paths, to which args were expanded, come from a pattern.
+// hasPattern reports whether any of args was expanded as a glob. paths is the result of the expansion.
 func hasPattern(a *cli.App, args, paths []string) bool { return !slices.Equal(a.Paths(args), paths) }
 
-// isList reports whether the output should be a list, even if it has only one element.
+// isList reports whether the output should be a list. That is the case for several paths, and for a glob even
+// if it has only one match.
 func isList(a *cli.App, args, paths []string) bool {
 	return len(paths) > 1 || hasPattern(a, args, paths)
 }
@@ -192,7 +193,8 @@ func orFailures[T any](rows iter.Seq2[T, error], failures *ops.Failures) iter.Se
 	}
 }
 
-// isGoneBelow reports whether err is about a descendant of paths that was deleted during the walk.
+// isDeletedMatch reports whether err is ErrNoNode for a path that the user did not give literally in paths.
+// Such a znode was found by a glob or a tree walk and has since been deleted.
 func isGoneBelow(paths []string, path string, err error) bool {
 	return errors.Is(err, ops.ErrNoNode) && !slices.Contains(paths, path)
 }

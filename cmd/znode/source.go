@@ -24,8 +24,8 @@ func sourceConnString(ctx context.Context, a *cli.App) (string, error) {
 	return target.BehindProxy(a.Shell.Getenv, t.String()), nil // record the real servers, since a proxy's ports are temporary
 }
 
-// warnOfOtherSource warns if file was written from a different ensemble or chroot than source. It reports
-// whether it warned.
+// warnOfOtherSource compares the connection string recorded in file with the current one, source. It warns
+// and returns true if they refer to different ensembles or chroots.
 func warnOfOtherSource(a *cli.App, file, recorded, source string) bool {
 	if mayBeSameTree(recorded, source) {
 		return false

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// statResult is the Stat of a znode in JSON and YAML.
+// statResult is the JSON and YAML output for a znode's Stat.
 type statResult struct {
 	Path string   `json:"path"`
 	Stat ops.Stat `json:"stat"`

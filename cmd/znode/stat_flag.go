@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// addStat registers --stat; see [statIfAsked].
+// addStatFlag registers --stat, which adds the znode's Stat to the output.
 func addStat(cmd *cobra.Command) {
 	cmd.Flags().BoolP("stat", "s", false, "also show the Stat of PATH")
 }

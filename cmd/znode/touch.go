@@ -55,7 +55,8 @@ the same moment.`,
 	return cmd
 }
 
-// createIfMissing creates an empty znode. It also succeeds if another client was faster.
+// createIfMissing creates an empty znode and returns its Stat. It also succeeds if another client creates the
+// znode first.
 func createIfMissing(ctx context.Context, conn *ops.Conn, path string) (ops.Stat, error) {
 	if _, err := conn.Create(ctx, path, nil, ops.CreateOptions{Parents: true}); err != nil && !errors.Is(err, ops.ErrNodeExists) {
 		return ops.Stat{}, err

@@ -17,12 +17,12 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// branch is a znode of a tree in JSON and YAML.
+// treeNode is one znode in the output of tree. Its exported fields form the JSON and YAML output.
 type branch struct {
 	Path           string    `json:"path"`
 	Name           string    `json:"name"`
-	Size           *int32    `json:"size,omitempty"` // Size and Hidden are set only with --long
-	Hidden         int32     `json:"hidden,omitempty"`
+	Size           *int32    `json:"size,omitempty"`   // Size and Hidden are set only with --long
+	Hidden         int32     `json:"hidden,omitempty"` // number of children cut off by --depth
 	render.Payload           // only with --values
 	Children       []*branch `json:"children,omitempty"`
 
@@ -85,7 +85,8 @@ JSON has the same shape, with whole values.`,
 	return cmd
 }
 
-// readBranches reads a subtree. If some znodes may not be read, it returns all others and [ops.Failures].
+// readTree reads the subtree at root. If some znodes are unreadable, it returns the rest together with an
+// [ops.Failures].
 func readBranches(ctx context.Context, a *cli.App, conn *ops.Conn, root string, opts treeOptions) (*branch, error) {
 	const indent, pipeWidth, minPreview = 4, 120, 12
 	columns, _ := a.Window()
@@ -147,8 +148,8 @@ func (b *branch) spans() []palette.Span {
 		palette.Span{From: b.nameLength, To: value, Style: palette.Faint}, palette.Span{From: value, To: len(b.label), Style: palette.String})
 }
 
-// readStyles sets the style of each branch. Only leaves need a Stat for that, and they stay unstyled if there
-// are too many.
+// readStyles sets the colour style of b and its descendants. Only leaves need a Stat request for that, and
+// they stay unstyled if there are too many.
 func (b *branch) readStyles(ctx context.Context, conn *ops.Conn) error {
 	var leaves []*branch
 	for queue := []*branch{b}; len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {

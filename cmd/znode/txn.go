@@ -22,12 +22,12 @@ import (
 	"github.com/zooctl/zooctl/shell"
 )
 
-// txnStep is the result of one operation of a transaction in JSON and YAML.
+// txnStep is the JSON and YAML output for one operation of a transaction.
 type txnStep struct {
 	Line    int    `json:"line"`
 	Op      string `json:"op"`
 	Path    string `json:"path"`
-	Version *int32 `json:"version,omitempty"` // after set
+	Version *int32 `json:"version,omitempty"` // the new version; only for set
 }
 
 func newTxn(a *cli.App) *cobra.Command {
@@ -86,7 +86,7 @@ comment. zooctl prints the paths that it creates, or names the line that failed.
 
 // readTxn parses the operations of a transaction, with their positions in the input.
 func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps []txnStep, err error) {
-	text, err := plaintext.ReadAll(in, 4*maxValue) // a value may be four times as long with its escapes
+	text, err := plaintext.ReadAll(in, 4*maxValue) // escaping can make a value four times as long
 	if err == nil {
 		lines := plaintext.NewReader(bytes.NewReader(text))
 		lines.RefuseCR = true
@@ -107,7 +107,7 @@ func readTxn(a *cli.App, in io.Reader, maxValue int) (txn []wire.MultiOp, steps 
 	return txn, steps, nil
 }
 
-// parseStep reads one operation.
+// parseTxnOp parses the words of one input line into an operation.
 func parseStep(a *cli.App, words []string) (wire.MultiOp, error) {
 	flags := pflag.NewFlagSet(words[0], pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)

@@ -162,9 +162,9 @@ func parseEntryNumber(cmd *cobra.Command, text string) (int, error) {
 	return n, nil
 }
 
-// undoable returns the numbers of the commands that can be undone, for completion.
+// undoCompletions returns the IDs of the journal entries that have not been undone, for shell completion.
 func undoable(a *cli.App) []string {
-	all, _ := a.Journal().List() // a completion shows no errors
+	all, _ := a.Journal().List() // completion cannot report errors
 	var numbers []string
 	for _, e := range all {
 		if !e.Undone {

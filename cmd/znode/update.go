@@ -19,7 +19,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// errUnchanged means that a command has failed, and its output was not written.
+// errFilterFailed reports that the CMD of "update -- CMD" exited with a non-zero code, so its output was not
+// written.
 var errUnchanged = errors.New("the command failed; the znode is unchanged")
 
 func newUpdate(a *cli.App) *cobra.Command {
@@ -136,7 +137,8 @@ func cutAssignment(text string) (name, value string, ok bool) {
 	return name, value, ok
 }
 
-// filterThrough returns a function that pipes a value through a command.
+// filterThrough returns a function that pipes a value through the command argv. If the command fails, the
+// function stores its exit code in *code and returns errFilterFailed.
 func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, code *int) (func([]byte) ([]byte, error), error) {
 	if err := (runner.Command{Argv: argv}).Check(); err != nil {
 		return nil, err
@@ -162,7 +164,8 @@ func filterThrough(a *cli.App, cmd *cobra.Command, argv []string, path string, c
 	}, err
 }
 
-// valueBuffer collects a value up to the size that a znode can have.
+// valueBuffer is an io.Writer that collects a new znode value. If the value exceeds limit bytes, it calls
+// onFull and rejects further writes.
 type valueBuffer struct {
 	limit  int
 	onFull func(error)

@@ -77,7 +77,7 @@ func runWait(a *cli.App, cmd *cobra.Command, opts watch.WaitOptions) error {
 	}
 	wait := spec.WaitOf(cmd)
 	if opts.Paths, opts.Patterns, err = splitPatterns(ctx, opened, opts.Paths); err != nil {
-		_ = opened.Close() // the session expires anyway
+		_ = opened.Close() // if closing fails, the session expires on its own
 		return err
 	}
 	opts.Once = wait.Once()

@@ -90,7 +90,7 @@ Exit codes:
 	f.StringSliceVar(&w.events, "event", nil, "report only these `KINDS`: created, changed, deleted, children, denied, gap")
 	spec.Choices(f, "event", watch.AllKinds()...)
 	f.StringArrayVar(&w.opts.Ignore, "ignore", nil, "skip subtrees that match `PATTERN`: a path, or a name at any depth; may be repeated")
-	spec.Ignored(f, "follow", "f") // as in tail -f
+	spec.Ignored(f, "follow", "f") // accepted for users who type "zooctl tail -f"
 	w.react.add(cmd)
 	spec.RateFlag(cmd)
 	cli.LeftoversFlag(a, cmd)
@@ -282,7 +282,7 @@ func (w *watchFlags) wrapTimeout(cmd *cobra.Command, err error) error {
 	return err
 }
 
-// each yields the events of batches one by one.
+// flattenEvents converts batches of events to a stream of output rows.
 func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[change, error] {
 	return func(yield func(change, error) bool) {
 		for events, err := range batches {
@@ -299,7 +299,7 @@ func (w *watchFlags) each(batches iter.Seq2[[]watch.Event, error]) iter.Seq2[cha
 	}
 }
 
-// commandAmong detects a child command typed without "--". It returns the argument after the first path that
+// findUnseparatedCommand detects a child command typed without "--". It returns the first of args[1:] that
 // looks like a program, or "". A lone word such as "test" counts as a znode even if such a program exists. A
 // command must have arguments or be a path to an executable, such as ./reload.sh.
 func commandAmong(args []string) string {

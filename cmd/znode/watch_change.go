@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// change is an event of a watch in JSON and YAML.
+// eventOutput is the JSON and YAML output for one watch event.
 type change struct {
 	Time     time.Time `json:"time"`
 	Event    string    `json:"event"`
@@ -27,7 +27,7 @@ type change struct {
 
 	Synthetic bool       `json:"synthetic,omitempty"`
 	Coalesced bool       `json:"coalesced,omitempty"`
-	After     int64      `json:"after,omitempty"` // last zxid before a gap
+	After     int64      `json:"after,omitempty"` // for a "gap" event, the last zxid seen before the outage
 	Since     *time.Time `json:"since,omitempty"`
 }
 
@@ -71,7 +71,7 @@ func (c change) remark() string {
 	return ""
 }
 
-// changesView returns the view of a stream of events.
+// eventsView renders one row per watch event, with a value column if values is true.
 func changesView(a *cli.App, events func(func(change, error) bool), values bool) render.View {
 	optional := func(label string, n *int32) any {
 		if n == nil {

@@ -62,7 +62,7 @@ const maxPathLines = 100 << 10
 func pathLines(events []watch.Event) string {
 	var paths []string
 	size := -1                        // the last line has no newline
-	seen := map[string]bool{"": true} // a gap has no path
+	seen := map[string]bool{"": true} // skip "gap" events, which report an outage and have no path
 	for _, e := range events {
 		if seen[e.Path] {
 			continue

@@ -11,10 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxWatched is the size of the largest subtree for ls -R -w, which sets a watch on each znode.
+// maxRecursiveWatches limits the number of znodes for ls -R -w, which sets a watch on each of them.
 const maxWatched = 10000
 
-// watchesFor returns the watches that the flag -w of a command sets for a path.
+// watchKeysFunc returns the watches that a command's -w flag sets for a path.
 type watchesFor func(ctx context.Context, conn *ops.Conn, path string) ([]watches.Key, error)
 
 func watchValue(_ context.Context, _ *ops.Conn, path string) ([]watches.Key, error) {
@@ -81,7 +81,8 @@ func addWatch(a *cli.App, cmd *cobra.Command, keys watchesFor) {
 	}
 }
 
-// isOldWatchForm reports whether the arguments are "PATH true" or "PATH watch", and no znode has that name.
+// isLegacyWatchSyntax reports whether the arguments use zkCli.sh's old syntax for -w, "PATH true" or "PATH
+// watch". It returns false if the second argument is the name of an existing znode.
 func isOldWatchForm(a *cli.App, cmd *cobra.Command, args []string) (old bool) {
 	if len(args) == 2 && (args[1] == "true" || args[1] == "watch") {
 		_ = a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error { // the command itself will report any error

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// identity is an identity of the session in JSON and YAML.
+// identity is one row of whoami's output.
 type identity struct {
 	Scheme string `json:"scheme"`
 	ID     string `json:"id"`

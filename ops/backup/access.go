@@ -9,8 +9,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// missingPerms returns the permissions that an ACL does not grant to the session. If necessary, it asks the
-// server for its address and its identities from SASL, Kerberos or a client certificate.
+// missingPerms returns the permissions that an ACL does not grant to the session. If the digest identities
+// are not enough, it asks the server for the session's other identities: the client's IP address and any from
+// SASL or a client certificate.
 func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 	if i.serverKnownIDs == nil && ops.GrantedPerms(acl, i.sessionIDs, nil) != wire.PermAll {
 		ids, _ := i.c.WhoAmI(ctx) // unsupported before ZooKeeper 3.7
@@ -19,10 +20,12 @@ func (i *importer) missingPerms(ctx context.Context, acl []wire.ACL) wire.Perm {
 	return wire.PermAll &^ ops.GrantedPerms(acl, i.sessionIDs, i.serverKnownIDs)
 }
 
-// Temporary returns the temporary ACL that a znode has during an import. This is the final ACL, acl, plus the
-// importing session's identities, own, unless acl already grants them every permission. The session may still
-// need to write the data, create and delete children, read the znode after an interruption, and set the final
-// ACL.
+// Temporary returns the ACL that a znode has while an import is running. acl is the final ACL, and own holds
+// the importing session's identities. The result is acl plus own, unless acl already grants those identities
+// every permission.
+//
+// The session needs the extra access to write the data, create and delete children, read the znode after an
+// interruption, and set the final ACL.
 func Temporary(own, acl []wire.ACL) []wire.ACL {
 	if ops.GrantedPerms(acl, own, nil) == wire.PermAll {
 		return acl
@@ -32,7 +35,7 @@ func Temporary(own, acl []wire.ACL) []wire.ACL {
 
 func (i *importer) temporaryACL(acl []wire.ACL) []wire.ACL { return Temporary(i.sessionIDs, acl) }
 
-// expandAuthScheme replaces the scheme auth by the identities of the session, as servers do.
+// expandAuthScheme replaces each entry of the "auth" scheme with the session's identities, as servers do.
 func (i *importer) expandAuthScheme(acl []wire.ACL) []wire.ACL {
 	if !slices.ContainsFunc(acl, func(e wire.ACL) bool { return e.Scheme == "auth" }) {
 		return acl

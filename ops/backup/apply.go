@@ -99,9 +99,9 @@ func (i *importer) commit(ctx context.Context, txn []entry) error {
 	})
 }
 
-// verify fails with [ErrConflict] unless the znodes still match entries according to same. The version check
-// of a write is not sufficient, because versions restart when a znode is deleted and recreated (the ABA
-// problem).
+// verifyUnchanged rereads the Stat of each znode in entries. It fails with [ErrConflict] if a znode was
+// deleted, or if the callback same returns false for its old and current Stat. A write's version check is not
+// sufficient, because versions restart when a znode is deleted and recreated (the ABA problem).
 func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was, is ops.Stat) bool) error {
 	if len(entries) == 0 || dryrun.From(ctx) != nil { // a dry run cannot conflict
 		return nil
@@ -125,7 +125,7 @@ func verify(ctx context.Context, c *ops.Conn, entries []ops.Entry, same func(was
 	return nil
 }
 
-// writes returns the operation for each znode.
+// writeOps returns the create or set operation for each znode in txn.
 func (i *importer) writes(txn []entry) []wire.MultiOp {
 	writes := make([]wire.MultiOp, len(txn))
 	for k, n := range txn {
@@ -178,11 +178,11 @@ func (i *importer) finalizeACLs(ctx context.Context, batch []entry) error {
 			acl, stat, err := i.c.ACL(ctx, n.Path)
 			switch {
 			case errors.Is(err, ops.ErrNoAuth):
-				return nil // an earlier attempt succeeded, but its reply was lost
+				return nil // the final ACL denies access; an earlier attempt set it but lost the reply
 			case err != nil:
 				return err
 			case !SameACL(acl, i.temporaryACL(n.ACL)):
-				return nil // it is final, or another client has changed it
+				return nil // the ACL is already final, or another client has changed it
 			}
 			_, err = i.c.SetACL(ctx, n.Path, n.ACL, stat.Aversion)
 			return err

@@ -9,8 +9,9 @@ import (
 // maxCachedBytes limits the size of a tree that is kept in memory.
 const maxCachedBytes = 64 << 20
 
-// cacheTree returns a tree that parses a file only once if it is small: parsing YAML takes longer than writing
-// the znodes.
+// cacheTree wraps an export file so that it is parsed only once, provided that it fits into maxCachedBytes.
+// An import makes several passes, and parsing YAML takes longer than writing the znodes. Other trees are
+// returned unchanged.
 func cacheTree(t Tree) Tree {
 	if file, ok := t.(*File); ok {
 		return &cachedTree{File: file}
@@ -59,6 +60,7 @@ func (n *Node) memorySize() int {
 	return size
 }
 
+// keep adds n to the cache, or drops the whole cache once it exceeds maxCachedBytes.
 func (r *cachedTree) keep(n Node) {
 	r.bytes += n.memorySize()
 	if r.bytes > maxCachedBytes {

@@ -62,11 +62,12 @@ func (i *importer) readACLs(ctx context.Context, batch []entry, found []ops.Foun
 // anyACL reports whether any existing ACL is acceptable for n.
 func (i *importer) anyACL(n Node) bool { return n.AnyACL || i.Ignore.ACL }
 
+// action decides what to do with the source znode n, given the data and ACL read from the destination.
 func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.FoundACL) (comparison, error) {
 	f.Err = cmp.Or(f.Err, acl.Err)
 	simply := func(a Action) (comparison, error) { return comparison{task: task{action: a}}, nil }
 	switch {
-	case i.ignored.cover(n.Path), n.Omitted: // cover comes first because it counts the match
+	case i.ignored.cover(n.Path), n.Omitted: // call covers first, so that the pattern's match is always recorded
 		return simply(Keep)
 	case n.Ephemeral:
 		return simply(Ephemeral)
@@ -108,7 +109,7 @@ func (i *importer) action(ctx context.Context, n Node, f ops.Found, acl ops.Foun
 // the server reveals it.
 func (i *importer) unreadableMzxid(ctx context.Context, n Node) (comparison, error) {
 	stat, _, err := i.c.Exists(ctx, n.Path)
-	if errors.Is(err, ops.ErrNoAuth) { // only some servers permit it without READ
+	if errors.Is(err, ops.ErrNoAuth) { // some servers require the read permission for Exists
 		err = nil
 	}
 	return comparison{task: task{action: Unread}, mzxid: stat.Mzxid}, err

@@ -27,12 +27,12 @@ func CountersOf(path string, f ops.Found) Counters {
 	if childless || slices.ContainsFunc(f.Children, sequence.InName) { // an empty queue must also continue its numbering
 		c.Sequence = sequence.Next(f.Stat)
 	}
-	// Detect znodes whose version serves as a counter. Package counter increments it by writing null data.
-	// Other clients write empty data, but so does a user who clears a parent's value, so that case requires a
-	// childless znode.
+	// Detect znodes whose version serves as a shared counter. Package recipes/counter increments the version
+	// by writing null data, and other clients do so by writing empty data. An empty value could also be a
+	// parent that a user has cleared, so it counts only for a childless znode.
 	counter := f.Data == nil || (len(f.Data) == 0 && childless)
-	// A queue item's counters encode its attempts: each claim creates a child, and each claim that does not
-	// count as an attempt writes the item.
+	// Package recipes/queue derives an item's attempt count from both counters. Each claim by a consumer
+	// creates a child, and a claim that should not count as an attempt also increments the item's version.
 	claimed := childless && c.Sequence > 0 && sequence.InName(path)
 	if counter || claimed {
 		c.Version = int64(uint32(f.Stat.Version))

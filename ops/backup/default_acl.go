@@ -40,8 +40,8 @@ func (i *importer) mappedACL(n Node, acl []wire.ACL) []wire.ACL {
 	return i.MapACL(slices.Clone(acl)) // clone, because the tree may cache its znodes
 }
 
-// mapsOnlyIfNew reports whether MapACL restricts n only if n is created. The source has no ACL for such a
-// znode, so an existing znode keeps its own.
+// mapsOnlyIfNew reports whether the source has no ACL for n, so that its ACL comes from applying MapACL to
+// world:anyone. Such an ACL is used only to create the znode. An existing znode keeps its current ACL.
 func (i *importer) mapsOnlyIfNew(n Node) bool {
 	return n.AnyACL && !n.defaultACL && n.ACL != nil && i.MapACL != nil && !i.Ignore.ACL
 }
@@ -54,7 +54,8 @@ func (i *importer) warnIfStaysOpen(n Node, old *Node) {
 	}
 }
 
-// inheritance is the ACL for the new children of a znode.
+// inheritance holds the ACL that new children of a znode inherit when the connection copies parent ACLs; see
+// [ops.Conn.CopiesParentACL].
 type inheritance struct {
 	acl     []wire.ACL
 	err     error

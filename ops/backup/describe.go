@@ -19,7 +19,7 @@ type Description struct {
 	Diff   []string `json:"diff,omitempty"`
 }
 
-// Notes for values that differ invisibly.
+// Values of Description.Note, for differences that a line diff would not show.
 const (
 	onlyNewline     = "only by the newline at the end, which editors add"
 	onlyJSONFormat  = "only in the form of the JSON"
@@ -99,7 +99,7 @@ func (d Difference) aclLines() []string {
 	return nil
 }
 
-// onlyIn lists the entries of an ACL that the other one does not have.
+// aclEntriesOnlyIn returns a diff line, prefixed with sign, for each entry of acl that is not in other.
 func onlyIn(acl, other []wire.ACL, sign string) []string {
 	var lines []string
 	for _, e := range acl {

@@ -13,7 +13,7 @@ import (
 
 // Difference is a znode that differs between two trees.
 type Difference struct {
-	Path string // in the first tree
+	Path string // the znode's path under the first tree's root
 	A, B *Node  // the znode in each tree; nil if absent
 }
 
@@ -25,7 +25,8 @@ func (d Difference) ACL() bool {
 // ErrNotInCopy reports a znode that was unreadable when an export was written. It wraps [ops.ErrNoAuth].
 var ErrNotInCopy = errtext.New(ops.ErrNoAuth, "not authorized")
 
-// deniedError returns the error that explains why d.denied() is unreadable.
+// deniedError returns the error for d's unreadable znode: [ErrNotInCopy] if it comes from an export, and
+// [ops.ErrNoAuth] otherwise.
 func (d Difference) deniedError(a, b Tree) error {
 	tree := b
 	if d.denied() == d.A {
@@ -70,7 +71,7 @@ func Diff(ctx context.Context, a, b Tree, ignore Ignore, p Progress) iter.Seq2[D
 			return
 		}
 		var denied ops.Failures
-		unknown := "" // the last znode that could not be read
+		unknown := "" // root of the most recent unreadable or omitted subtree
 		for d, err := range withProgress(pairs(ctx, a, b, p), p, "compared") {
 			if err != nil {
 				yield(d, err)

@@ -99,7 +99,7 @@ func (e *export) writeFile(ctx context.Context, t Tree, w io.Writer, f Format, c
 	return errors.Join(err, out.finish())
 }
 
-// export is the state of one Export.
+// exporter holds the state of one call to [Export] or [Write].
 type export struct {
 	Summary
 
@@ -159,7 +159,7 @@ func (f fingerprint) add(v ops.Visit) {
 	for _, n := range []int64{s.Czxid, s.Mzxid, s.Pzxid, int64(s.Cversion), int64(s.Aversion)} {
 		b = binary.BigEndian.AppendUint64(b, uint64(n))
 	}
-	_, _ = f.Write(b) // it cannot fail
+	_, _ = f.Write(b) // writes to a hash never fail
 }
 
 // IsHidden reports whether an entry lacks its password hash: servers replace it by "x" for clients

@@ -13,7 +13,7 @@ import (
 // recognize znodes that it wrote earlier but can no longer read. Entries should last long enough for a user
 // to retry an interrupted import.
 type Memory interface {
-	Recall(tree string) int64 // 0 if there is none
+	Recall(tree string) int64 // returns the stored zxid, or 0
 	Store(tree string, zxid int64)
 }
 
@@ -28,7 +28,8 @@ type finishedImport struct {
 	mzxids []int64   // mzxids of the unreadable znodes; 0 means unknown
 }
 
-// hashNode adds a znode of the tree to the hash.
+// hashNode adds a source znode to the hash that identifies this import in [Memory]. If the destination znode
+// is unreadable, it also records its mzxid.
 func (i *importer) hashNode(n Node, now comparison) {
 	if now.action == Unread {
 		i.finished.mzxids = append(i.finished.mzxids, now.mzxid)
@@ -57,7 +58,7 @@ func (i *importer) matchEarlierImport() {
 		last = i.Memory.Recall(i.memoryKey())
 	}
 	repeated := last > 0 || i.counts[Finish] > 0
-	_, moving := i.tree.(*Move) // a move needs proof, because it deletes the source next
+	_, moving := i.tree.(*Move) // a move must verify its copy, because it deletes the source next
 	var unread ops.Failures
 	var excused []string
 	for k, written := range i.finished.mzxids {

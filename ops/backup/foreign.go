@@ -13,8 +13,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// isForeign matches the start of a JSON object whose fields are paths of znodes: zk_shell and
-// zoocreeper write such files.
+// foreignFormatRegexp matches the start of a JSON object whose keys are znode paths. The third-party backup
+// tools zk_shell and zoocreeper write such files.
 var isForeign = lazyregexp.New(`^\s*\{\s*"/`)
 
 // foreignNode is a znode in a zk_shell or zoocreeper file.
@@ -30,7 +30,7 @@ type foreignNode struct {
 	} `json:"acls"`
 }
 
-// foreignData is a base64 or null value. given distinguishes null from a missing field.
+// foreignData is a base64 or null value. The present field distinguishes null from a missing key.
 type foreignData struct {
 	bytes []byte
 	given bool
@@ -64,12 +64,14 @@ func foreignDecoder(in io.Reader, limit *limitedReader, compressed bool) func(*r
 	}
 }
 
+// readForeign converts a whole zk_shell or zoocreeper file to sorted records, including a header and an end
+// record.
 func readForeign(dec *json.Decoder, limit *limitedReader, compressed bool) ([]record, error) {
 	const recordBytes = 200
 	dec.DisallowUnknownFields()
 	var all []record
 	noACL := true
-	if _, err := dec.Token(); err != nil { // the "{" that isForeign has seen
+	if _, err := dec.Token(); err != nil { // skip the opening brace
 		return nil, err
 	}
 	for dec.More() {

@@ -30,7 +30,7 @@ func (g Ignore) Check() error {
 	return err
 }
 
-// subtrees are the parsed patterns of [Ignore.Paths].
+// subtreeMatcher matches paths against the globs in [Ignore.Paths].
 type subtrees struct {
 	texts    []string
 	patterns []*pattern.Path
@@ -49,14 +49,15 @@ func parseSubtrees(patterns []string) (subtrees, error) {
 	return s, nil
 }
 
-// countedSubtrees is like parseSubtrees but counts matches in the tally from ctx, so that user-supplied
-// patterns that match nothing can be reported.
+// parseTrackedSubtrees is like parseSubtrees but records matches in the selector.Tally of ctx, so that the
+// user can be warned about patterns that match nothing.
 func countedSubtrees(ctx context.Context, patterns []string) (subtrees, error) {
 	s, err := parseSubtrees(patterns)
 	s.tally = selector.From(ctx)
 	return s, err
 }
 
+// cover reports whether path or one of its ancestors matches a pattern, and records each match in s.tally.
 func (s subtrees) cover(path string) (covered bool) {
 	for i, p := range s.patterns {
 		if p.Covers(path) {
@@ -70,7 +71,8 @@ func (s subtrees) cover(path string) (covered bool) {
 	return covered
 }
 
-// beginAt reports whether path, which s must cover, is the top of an ignored subtree within root.
+// isTopmostMatch reports whether path is the root of an ignored subtree rather than one of its descendants. s
+// must cover path. root is the root of the whole tree.
 func (s subtrees) beginAt(path, root string) bool { return path == root || !s.cover(ops.Parent(path)) }
 
 // Without returns a tree without the ignored ACLs and subtrees. It marks those subtrees as omitted, so
@@ -82,6 +84,7 @@ func Without(t Tree, ignore Ignore) Tree {
 	return &filtered{Tree: t, ignore: ignore}
 }
 
+// filtered is the [Tree] returned by [Without].
 type filtered struct {
 	Tree
 

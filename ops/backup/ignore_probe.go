@@ -9,14 +9,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Limits on the reads of probeIgnored, which only decide about a warning.
+// Limits on the reads that probeIgnored makes. They are low because only a warning depends on the result.
 const (
 	maxProbedParents  = 8
 	maxProbedChildren = 1000
 )
 
-// probeIgnored looks at the destination for ignore patterns that matched nothing in the source. It lists only
-// a few znodes on the way to each pattern, so its cost does not grow with the destination.
+// probeIgnored checks whether ignore patterns that matched nothing in the source match at the destination, to
+// avoid a false "matches nothing" warning. It lists only a few znodes on the way to each pattern, so its cost
+// does not grow with the destination.
 func (i *importer) probeIgnored(ctx context.Context) error {
 	tally := i.ignored.tally
 	queue := []string{i.root}

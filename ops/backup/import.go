@@ -32,7 +32,7 @@ var (
 // ImportOptions are the options of Import and Apply.
 type ImportOptions struct {
 	Path      string                      // destination path; "" means the tree's own root
-	MapACL    func([]wire.ACL) []wire.ACL // replaces entries; may be nil
+	MapACL    func([]wire.ACL) []wire.ACL // rewrites each source ACL before it is used; may be nil
 	Overwrite bool                        // change znodes that differ from the tree
 	Prune     bool                        // delete znodes that the tree does not have, except ephemeral ones
 	Ignore    Ignore                      // differences to disregard
@@ -59,7 +59,7 @@ type ImportOptions struct {
 // Action is what Apply does with a znode.
 type Action byte
 
-// The actions.
+// Values of Action.
 const (
 	Keep      Action = iota // the znode matches the source, or is to be left alone
 	Create                  // the znode does not exist yet
@@ -78,12 +78,12 @@ func (a Action) String() string {
 // Counts holds the number of znodes for each [Action].
 type Counts [Delete + 1]int
 
-// Step is what Apply does with one znode.
+// Step describes the planned action for one znode.
 type Step struct {
 	Action Action
 	Path   string
-	Old    *Node // nil if it does not exist, or is not changed
-	New    *Node // nil if it is deleted
+	Old    *Node // the current znode; nil if it is missing, unreadable, skipped or to be deleted
+	New    *Node // the source znode; nil for a deletion
 }
 
 // DiffersError reports that existing znodes differ from the tree. It wraps [ops.ErrNodeExists].
@@ -160,7 +160,8 @@ func (p *Plan) Written() (created, changed int) { return p.i.written[Create], p.
 // Advances returns how many znodes have [Counters] that Run advances. They may be unchanged otherwise.
 func (p *Plan) Advances() int { return len(p.i.advances) }
 
-// Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
+// Unread returns an [ops.Failures] that lists the znodes that could not be read for comparison, or nil. After
+// Run, it also lists failures to prune a znode or to advance a required counter.
 func (p *Plan) Unread() error { return p.i.unread.OrNil() }
 
 // Run executes the plan. It changes or deletes a znode only at the version that was compared, and otherwise
@@ -173,6 +174,8 @@ func (p *Plan) Run(ctx context.Context) error {
 	return p.Unread()
 }
 
+// write executes the plan. It writes the znodes, advances their counters, prunes, and then sets the final
+// ACLs.
 func (i *importer) write(ctx context.Context) error {
 	if i.counts[Create] > 0 && i.root != "/" {
 		if err := makeParents(ctx, i.c, i.root); err != nil {
@@ -184,7 +187,7 @@ func (i *importer) write(ctx context.Context) error {
 			return err
 		}
 	}
-	if dryrun.From(ctx) != nil { // skip counters and final ACLs: they need the new znodes to exist and affect no others
+	if dryrun.From(ctx) != nil { // skip the counters and final ACLs, which need the new znodes to exist
 		return i.prune(ctx)
 	}
 	if err := i.advanceCounters(ctx); err != nil {
@@ -197,7 +200,7 @@ func (i *importer) write(ctx context.Context) error {
 	return i.forEachBatch(ctx, "checked", i.finalizeACLs)
 }
 
-// makeParents creates the znodes above a path that do not exist.
+// makeParents creates the missing ancestors of path.
 func makeParents(ctx context.Context, c *ops.Conn, path string) error {
 	parent, sent := ops.Parent(path), false
 	err := ops.Retry(ctx, func(err error) bool { return sent && ops.Unanswered(err) }, func() error {

@@ -19,8 +19,8 @@ type Move struct {
 	*File
 
 	c     *ops.Conn
-	from  []ops.Entry // the znodes with their versions
-	bytes int         // the size of all data
+	from  []ops.Entry // the source znodes, with their Stats at snapshot time
+	bytes int         // total size of the values
 }
 
 // NewMove writes a snapshot of a subtree to an empty file. It rejects a subtree that cannot be copied
@@ -58,7 +58,7 @@ func (m *Move) Overlaps(ctx context.Context, other *ops.Conn, path string) (bool
 	return (&Subtree{Conn: m.c, Path: m.Root()}).Overlaps(ctx, other, path)
 }
 
-// RootStat returns the Stat that the root of the subtree had.
+// RootStat returns the Stat of the subtree's root at the time of the snapshot.
 func (m *Move) RootStat() ops.Stat { return *m.from[0].Stat }
 
 // Len returns the number of znodes.
@@ -104,7 +104,8 @@ func (m *Move) AtOnce(ctx context.Context, to string) (moved bool, err error) {
 	return err == nil, err
 }
 
-// copyWrites returns the writes that create the copy, or nil if its counters need too many.
+// copyWrites returns the operations that create the copy at the path to. It returns nil if restoring the
+// [Counters] would take too many operations for one transaction.
 func (m *Move) copyWrites(ctx context.Context, to string) ([]wire.MultiOp, error) {
 	var txn []wire.MultiOp
 	var cost int64

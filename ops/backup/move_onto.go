@@ -12,6 +12,7 @@ import (
 // earlier copy whose value or ACL would be replaced; an error from check stops the iteration.
 func (m *Move) Onto(earlier Tree, check func(Node) error) Tree { return &merged{m, earlier, check} }
 
+// merged is the [Tree] returned by [Move.Onto].
 type merged struct {
 	*Move
 
@@ -19,7 +20,7 @@ type merged struct {
 	check   func(Node) error
 }
 
-// Nodes yields the znodes in the order of names.
+// Nodes yields the znodes of both trees in name order.
 func (m *merged) Nodes(ctx context.Context) iter.Seq2[Node, error] {
 	return func(yield func(Node, error) bool) {
 		if err := m.merge(ctx, func(n Node) bool { return yield(n, nil) }); err != nil {

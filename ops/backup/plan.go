@@ -24,12 +24,12 @@ type importer struct {
 
 	c              *ops.Conn
 	tree           Tree
-	sessionIDs     []wire.ACL      // the identities of the session
+	sessionIDs     []wire.ACL      // the session's digest identities
 	serverKnownIDs []wire.Identity // identities reported by WhoAmI; loaded lazily
-	root           string          // where the subtree is created
+	root           string          // destination path
 	seed           maphash.Seed
 	tasks          []task // indexed by the znode's position in the tree
-	planned        bool   // todo is complete
+	planned        bool   // planning has finished, so tasks is complete
 
 	unfinished     bool // some znodes have a temporary ACL that must be finalized
 	extra          []ops.Entry
@@ -53,14 +53,14 @@ type task struct {
 	action            Action
 	missingPerms      wire.Perm // the permissions that this session lacks under the new ACL
 	unfinished        bool      // the current ACL is not the final one
-	data, acl         bool      // which parts a Change writes
+	data, acl         bool      // whether a Change must write the data and the ACL
 	kept              bool      // the znode differs, but KeepExisting leaves it alone
 	trim              bool      // strip the trailing newline before writing
 	available         bool      // the source has the znode's content, and the session can compare or create it
 	version, aversion int32
 	sequence          uint32 // the sequence counter after the planned children are created
 	czxid             int64
-	sum               uint64 // hash of the path, data and ACL in the tree
+	sum               uint64 // hash of the source znode, to detect edits between passes
 }
 
 // entry is a source znode with its path mapped to the destination.
@@ -71,7 +71,8 @@ type entry struct {
 	aclErr error // error from determining the default ACL
 }
 
-// forEachBatch calls f with all znodes of the tree, in batches. phase names the work for [Progress].
+// forEachBatch reads the source tree and calls f with each batch of znodes. phase is passed to [Progress].
+// After planning, it fails with [ErrEdited] if the source has changed.
 func (i *importer) forEachBatch(ctx context.Context, phase string, f func(context.Context, []entry) error) error {
 	var batch []entry
 	bytes, at := 0, 0
@@ -242,7 +243,7 @@ func (i *importer) checkPlacement(ctx context.Context, known positions, n entry,
 	return nil
 }
 
-// reportAction counts and reports an action.
+// reportAction adds a znode's planned action to the counts and passes it to the Report callback.
 func (i *importer) reportAction(a Action, n Node, old *Node) {
 	if n.Omitted {
 		return

@@ -28,12 +28,12 @@ type counterLag struct {
 	dataBytes int
 	cost      int64
 	recorded  bool // the source records the sequence counter; otherwise it is inferred from child names
-	needed    bool // the copy is certain to misbehave without the counters
+	needed    bool // the source records a version, or a sequence counter and sequential children, so the copy would misbehave without them
 }
 
 // noteCounters records the counter values that n requires for itself and for its parent.
 func (i *importer) noteCounters(known positions, n entry, t task) {
-	if t.kept { // advancing the version would write the kept znode, but restored children still need its sequence counter
+	if t.kept { // KeepExisting forbids the writes that raise the version; new children still need the sequence counter
 		n.Version = 0
 	}
 	if n.Counters != (Counters{}) && t.available {
@@ -107,7 +107,8 @@ func (i *importer) planCounters() error {
 	return nil
 }
 
-// advanceCounters runs when all znodes exist, and before their ACLs become final.
+// advanceCounters raises the counters that planCounters selected. It must run after all znodes exist and
+// before their final ACLs, which may deny access, are set.
 func (i *importer) advanceCounters(ctx context.Context) error {
 	var mu sync.Mutex
 	var done int64

@@ -11,9 +11,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// findExtra finds the znodes to prune, which exist at the destination but not in the source. It spares
-// descendants of znodes that are unreadable on either side. It also spares ephemeral znodes, which belong to
-// their sessions, and their ancestors. A placeholder znode is kept as long as its parent is.
+// findZnodesToPrune finds the znodes that exist at the destination but not in the source. It keeps the
+// descendants of znodes that are unreadable on either side. It also keeps ephemeral znodes, which belong to
+// their sessions, and their ancestors. A placeholder znode, which zooctl creates to keep a container
+// non-empty, is deleted only with its parent.
 func (i *importer) findExtra(ctx context.Context, known positions, denied []string) error {
 	leftOut, err := parseSubtrees(i.sourceIgnored)
 	if err != nil {
@@ -98,7 +99,7 @@ func deleteUnchanged(ctx context.Context, c *ops.Conn, entries []ops.Entry, p Pr
 		return err
 	}
 	others := slices.DeleteFunc(slices.Clone(kept), func(e *ops.Error) bool { return errors.Is(e.Err, ops.ErrNotEmpty) })
-	if len(others) > 0 { // report only the causes, not the ancestors that they keep non-empty
+	if len(others) > 0 { // omit ancestors that failed only because a descendant remains
 		kept = others
 	}
 	for _, e := range kept {

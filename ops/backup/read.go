@@ -39,9 +39,9 @@ type Reader struct {
 	maxValue int
 	decode   func(*record) error
 	limit    *limitedReader
-	zstd     *zstd.Decoder // nil if the file is not compressed
-	n        int           // records so far
-	last     string        // path of the last record
+	zstd     *zstd.Decoder // nil unless the file is compressed with zstd
+	n        int
+	last     string // path of the last record
 	stable   bool
 	ended    bool
 }
@@ -218,7 +218,7 @@ type Error struct {
 func (e *Error) Error() string   { return e.Where + ": " + e.Text }
 func (e *Error) Unwrap() []error { return []error{ErrFormat, e.Err} }
 
-// limitedReader fails after more than max bytes. Callers reset n to 0 before each record.
+// limitedReader fails after more than max bytes. Callers reset bytesRead before each record.
 type limitedReader struct {
 	r   io.Reader
 	max int

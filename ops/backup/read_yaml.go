@@ -53,6 +53,8 @@ func (r *record) fromYAML(n *yaml.Node) error {
 	return n.Decode(r)
 }
 
+// checkMapping rejects unknown or duplicate fields and non-scalar values in a record. mayMerge allows one
+// level of YAML merge key ("<<").
 func checkMapping(n *yaml.Node, mayMerge bool) error {
 	if n.Kind != yaml.MappingNode {
 		return fmt.Errorf("line %d: want fields such as 'path: /a'", n.Line)
@@ -120,8 +122,8 @@ type yamlLines struct {
 	err      error
 }
 
-// droppedValue matches a value that YAML reads as a comment, such as #ff0000, as an empty tag, or as a
-// structure.
+// droppedValueRegexp matches an unquoted data field that YAML would read as a comment (such as #ff0000), an
+// empty tag or a collection instead of text.
 var droppedValue = lazyregexp.New(`^data:[ \t]+(#\S|!\s|[{\[])`)
 
 func (y *yamlLines) Read(p []byte) (int, error) {
@@ -161,7 +163,7 @@ func (y *yamlLines) checkLine(line []byte) error {
 		items = &y.aclItems
 	}
 	*items++
-	for _, mark := range []byte(",[{-?:") { // each may start an item; in a valid record nearly all are part of the value
+	for _, mark := range []byte(",[{-?:") { // each may start a YAML item; overcounting those inside a value is allowed for by maxItems
 		*items += bytes.Count(line, []byte{mark})
 	}
 	if *items > y.maxItems {

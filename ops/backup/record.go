@@ -26,7 +26,7 @@ var ErrFormat = errors.New("not an export")
 type Node struct {
 	Path      string
 	Data      []byte
-	ACL       []wire.ACL // nil is [wire.WorldACL]
+	ACL       []wire.ACL // nil means [wire.WorldACL]
 	Ephemeral bool
 	Denied    bool // the client that wrote the file could not read the znode
 	AnyACL    bool // the tree does not specify an ACL for the znode
@@ -50,7 +50,7 @@ func (n *Node) dataToWrite() []byte {
 	return []byte{}
 }
 
-// acl returns the ACL, which is never nil.
+// effectiveACL returns n.ACL, or [wire.WorldACL] if that is nil.
 func (n *Node) acl() []wire.ACL {
 	if n.ACL == nil {
 		return wire.WorldACL()
@@ -98,7 +98,7 @@ func recordOf(n Node) record {
 
 func isWorld(acl []wire.ACL) bool { return acl == nil || slices.Equal(acl, wire.WorldACL()) }
 
-// node returns the znode of a record.
+// toNode validates a znode record and converts it to a Node.
 func (r *record) node(maxValue int) (Node, error) {
 	n := Node{
 		Path: r.Path, Data: []byte(r.Data), Counters: r.Counters,

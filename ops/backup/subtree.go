@@ -18,7 +18,7 @@ type Subtree struct {
 	Path       string
 	Ephemerals bool     // include ephemeral znodes
 	NoACL      bool     // do not read ACLs
-	Omit       []string // patterns of subtrees to leave out, as [Without] does; they may be unreadable
+	Omit       []string // globs of subtrees to exclude, as in [Without]; they need not be readable
 
 	// Denied lists the znodes that the last iteration could not read.
 	Denied ops.Failures

@@ -147,7 +147,7 @@ func (f *Folder) node(z folder.Znode) (Node, error) {
 	return n, nil
 }
 
-// toFolderZnode is the inverse of [Folder.node].
+// toFolderZnode converts a Node for storage in an export directory.
 func toFolderZnode(n Node, root string) folder.Znode {
 	z := folder.Znode{Path: relativePath(n.Path, root), Data: n.Data, ACL: recordOf(Node{ACL: n.ACL}).ACL}
 	z.Ignored = n.ignored
@@ -192,7 +192,7 @@ func absolutePath(below, root string) string {
 	return strings.TrimSuffix(root, "/") + below
 }
 
-// comparePaths puts parents before their children, and siblings in the order of names.
+// comparePaths orders paths depth-first: parents before their children, and siblings by name.
 func comparePaths(a, b string) int {
 	for i := range min(len(a), len(b)) {
 		if a[i] != b[i] {
@@ -208,7 +208,7 @@ func comparePaths(a, b string) int {
 	return len(a) - len(b)
 }
 
-// maxUnordered limits the memory for sorting a file.
+// maxSortBytes limits the memory used to sort an export file whose znodes are out of order.
 const maxUnordered = 256 << 20
 
 var errUnordered = fmt.Errorf("a file of more than %d MiB must have its znodes in the order of names", maxUnordered>>20)

@@ -15,7 +15,7 @@ type Format struct {
 	Gzip bool // compress with gzip; ignored if Zstd is set
 }
 
-// writer writes records.
+// writer encodes the records of an export file in one [Format].
 type writer struct {
 	encode func(record) error
 	node   func(Node) error

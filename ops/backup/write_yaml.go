@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/yamltext"
 )
 
-// appendYAML appends a record as a document without its separator.
+// appendYAML appends a record as a YAML document, without the "---" separator.
 func appendYAML(b []byte, r record) ([]byte, error) {
 	if doc, ok := appendSimpleYAML(b, r); ok {
 		return doc, nil

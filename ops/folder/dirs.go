@@ -8,11 +8,11 @@ import (
 	"syscall"
 )
 
-// maxOpen bounds the directories that are open at once.
+// maxOpenDirs limits the number of directory handles that a Dirs keeps open.
 const maxOpen = 64
 
-// Dirs opens directories below Top. It keeps the last one and its ancestors open, so that deep paths are not
-// resolved from the top each time. It follows no symbolic link.
+// Dirs opens directories below Top. It caches the handles of the most recently used directory and its
+// ancestors, so that deep paths are not resolved from Top each time. It does not follow symbolic links.
 type Dirs struct {
 	Top *os.Root
 
@@ -24,7 +24,7 @@ type openDir struct {
 	*os.Root
 }
 
-// Parent returns the directory that name is in, and the last part of name.
+// Parent opens the directory that contains name, and also returns the base name.
 func (d *Dirs) Parent(name string) (*os.Root, string, error) {
 	dir, err := d.Dir(path.Dir(name))
 	return dir, path.Base(name), err
@@ -66,7 +66,7 @@ func (d *Dirs) Dir(name string) (*os.Root, error) {
 			_ = d.open[0].Close() // a directory handle has nothing to flush
 			d.open = d.open[1:]
 		}
-		at++ // the slash
+		at++ // skip the slash
 		from, rest = next, more
 	}
 	return from, nil

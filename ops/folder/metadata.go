@@ -107,6 +107,7 @@ func (l *metadata) readChroot(top *os.Root) error {
 	return nil
 }
 
+// readEphemerals replays a mirror's [Written] log to find the files that represent ephemeral znodes.
 func (l *metadata) readEphemerals(top *os.Root) error {
 	file, err := top.Open(Written)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -183,7 +184,7 @@ func relativePath(text string) (string, error) {
 	return text, ops.CheckPath(cmp.Or(text, "/"))
 }
 
-// isMissing reports whether a znode is missing, or below a missing one.
+// isMissing reports whether a znode or one of its ancestors is listed in the [Missing] file.
 func (l *metadata) isMissing(znode string) bool {
 	for l.missing[znode] == "" {
 		slash := strings.LastIndexByte(znode, '/')
@@ -195,7 +196,8 @@ func (l *metadata) isMissing(znode string) bool {
 	return true
 }
 
-// readLines passes each line of an optional file to add.
+// readJSONLines decodes each line of a metadata file and passes it to add. A missing file is not an error.
+// example is a valid line to show in error messages.
 func readLines[T any](top *os.Root, name, example string, add func(T) error) error {
 	file, err := top.Open(name)
 	if errors.Is(err, fs.ErrNotExist) {

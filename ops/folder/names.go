@@ -42,10 +42,11 @@ func IsRecord(name string) bool {
 // solrValue is Solr's equivalent of [Value]. It is recognized only in directories without an [Owner] file.
 const solrValue = "zknode.data"
 
-// shortMark comes before the hash in a shortened name. No other name contains it.
+// shortNameSeparator precedes the hash in a shortened file name. No other file name contains it, because "%"
+// is escaped.
 const shortMark = "%~"
 
-// Name returns the file name of a znode, relative to the export directory. below is the znode's path relative
+// Name returns the file name of a znode, relative to the export directory. relPath is the znode's path relative
 // to the subtree root. The root itself has the path "" and the name ".".
 func Name(below string) string { return nameOn(runtime.GOOS, below) }
 
@@ -96,7 +97,8 @@ func isLong(below string) bool {
 	return len(Name(below[strings.LastIndexByte(below, '/')+1:])) > filetree.MaxName
 }
 
-// shortName is [Name] with each long name replaced by its start and a hash.
+// shortName is like [Name], but replaces each element that is too long for the file system with a prefix and
+// a hash.
 func shortName(below string) string {
 	const startBytes, hashBytes = 100, 16
 	parts := strings.Split(Name(below), "/")
@@ -117,7 +119,7 @@ func isEditorBackup(file string) bool {
 	return slices.Contains([]string{".bak", ".orig", ".rej", ".save", ".swp"}, filepath.Ext(file))
 }
 
-// znodeOf returns the name of the znode that a file or directory stands for.
+// znodeName returns the znode name for a file name, which may be shortened.
 func (l *metadata) znodeOf(file string) (string, error) {
 	if name, ok := l.longNames[file]; ok {
 		return name, nil
@@ -128,7 +130,7 @@ func (l *metadata) znodeOf(file string) (string, error) {
 	return znodeOf(file)
 }
 
-// znodeOf is the inverse of [Name] for one name.
+// unescapeName is the inverse of [Name] for a single path element.
 func znodeOf(file string) (string, error) {
 	name, err := url.PathUnescape(file)
 	if err != nil {
@@ -140,5 +142,6 @@ func znodeOf(file string) (string, error) {
 	return name, ops.CheckPath("/" + name)
 }
 
-// ErrSameFile means that two znodes would share a file, as DB and db do where the file system ignores case.
+// ErrSameFile reports that two znodes map to the same file, such as DB and db on a case-insensitive file
+// system.
 var ErrSameFile = errors.New("two znodes would share a file")

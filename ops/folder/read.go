@@ -23,7 +23,7 @@ type Znode struct {
 	ACL  []string // entries formatted by [ops.FormatACL]; nil if no ACL is recorded
 	Meta
 
-	Ephemeral bool   // only a mirror has such znodes
+	Ephemeral bool   // set only in directories written by package mirror
 	Chroot    string // set on the root for [Write]; see [Folder.Chroot]
 
 	Absence Absence  // if set, only the path is known
@@ -50,7 +50,7 @@ type Folder struct {
 	MaxValue int
 
 	dirs     *Dirs
-	path     string // from the directory's own Owner file
+	path     string // root znode path from the directory's own Owner file, or ""
 	origin   string
 	metadata *metadata
 	nested   map[string]nestedCopy // nested exports found so far, keyed by znode path
@@ -179,7 +179,7 @@ func (f *Folder) load(e entry, znode string) (z Znode, children []entry, err err
 			return Znode{}, nil, &Error{e.name, errorWithoutPath(err)}
 		}
 	}
-	if why := f.metadata.missing[znode]; why != "" { // check again: list may have loaded a nested export's metadata
+	if why := f.metadata.missing[znode]; why != "" { // check again: listDir may have loaded a nested export's metadata
 		return Znode{Path: znode, Absence: why}, nil, nil
 	}
 	z = Znode{Path: znode, ACL: f.metadata.acls[znode], Meta: f.metadata.meta[znode], Ephemeral: e.file && f.metadata.ephemeral[e.name]}
@@ -269,7 +269,8 @@ func (f *Folder) ignore(name string) {
 	}
 }
 
-// read returns the content of a file, which may have been replaced since it was listed.
+// readFile returns the content of a regular file. It checks the file type again, because the file may have
+// been replaced since it was listed.
 func (f *Folder) read(name string) ([]byte, error) {
 	dir, base, err := f.dirs.Parent(name)
 	if err != nil {
@@ -288,7 +289,7 @@ func (f *Folder) read(name string) ([]byte, error) {
 	return dir.ReadFile(base)
 }
 
-// errorWithoutPath returns the system's reason for a failure without the name of the file.
+// errorWithoutPath unwraps an [fs.PathError], for callers that add the file name themselves.
 func errorWithoutPath(err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok {
 		return bad.Err

@@ -33,7 +33,8 @@ func stagedIn(dir *os.Root) string {
 	return ""
 }
 
-// replaceContent writes the new content beside the old, and then moves it into place.
+// replaceContent writes the new export to a staging directory and then moves its files into place. The export
+// is marked [Unfinished] during the moves, so that readers reject it after an interruption.
 func replaceContent(files filetree.Target, znode string, znodes iter.Seq2[Znode, error]) (n int, err error) {
 	staged := stagingPrefix + rand.Text()[:10]
 	if err := files.Mkdir(staged); err != nil {

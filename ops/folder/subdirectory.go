@@ -53,7 +53,8 @@ func physicalAbs(name string) (string, error) {
 	return filepath.Join(wd, name), err
 }
 
-// isShared reports whether a directory is sticky, like /tmp, where any user could have planted an ACL file.
+// isSharedDir reports whether a directory has the sticky bit, like /tmp, or cannot be inspected. Its metadata
+// is not trusted, because any user could have planted an ACL file there.
 func isShared(dir string) bool {
 	info, err := os.Stat(dir)
 	return err != nil || info.Mode()&fs.ModeSticky != 0
@@ -66,6 +67,8 @@ func hasMetadataFiles(dir string) bool {
 	})
 }
 
+// inheritFrom merges the metadata of the enclosing export in dir. names holds the path elements from dir down
+// to the opened directory.
 func (f *Folder) inheritFrom(dir string, names []string) error {
 	top, err := os.OpenRoot(dir)
 	if err != nil {
@@ -80,7 +83,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	for _, name := range names {
 		znode, err := outer.znodeOf(name)
 		if err != nil {
-			return nil //nolint:nilerr // the directory stands for no znode of that folder
+			return nil //nolint:nilerr // not a valid znode name, so the directory is not part of that export
 		}
 		below += "/" + znode
 	}
@@ -97,8 +100,8 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	return nil
 }
 
-// addSubtree merges the entries of outer for the subtree at below. ACLs and Meta already in l take
-// precedence.
+// addSubtree merges the metadata that the enclosing export, outer, holds for one subtree. relPath is the
+// subtree's path within that export. ACLs and Meta already in l take precedence.
 func (l *metadata) addSubtree(outer *metadata, below string) {
 	copySubtree(l.acls, outer.acls, below)
 	copySubtree(l.meta, outer.meta, below)

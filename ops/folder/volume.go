@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// volumeData is the link that Kubernetes points to the current files of a mounted ConfigMap or Secret. All visible
-// names of the volume are links through it.
+// kubernetesDataLink is the symbolic link that points to the current files of a mounted Kubernetes ConfigMap
+// or Secret. Every visible file in the volume is a link of the form ..data/NAME.
 const volumeData = "..data"
 
 // volumeContent returns the directory that holds the actual files if dir is a Kubernetes volume, and dir

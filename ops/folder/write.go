@@ -59,7 +59,7 @@ func onDisk(dir string, f func(filetree.Target) (int, error)) (int, error) {
 func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n int, err error) {
 	if exists, err := checkWritable(dir, znode, refresh); err != nil {
 		return 0, err
-	} else if exists { // the directory itself stays: it may be a mount point or a working directory
+	} else if exists { // replace only the contents, since dir may be a mount point or a working directory
 		return onDisk(dir, func(files filetree.Target) (int, error) { return replaceContent(files, znode, znodes) })
 	}
 	dir = filepath.Clean(dir)
@@ -76,7 +76,7 @@ func write(dir, znode string, znodes iter.Seq2[Znode, error], refresh bool) (n i
 	if err != nil {
 		return 0, err
 	}
-	// On Windows, a virus scanner may still have the new files open.
+	// atomicfile.Rename retries on Windows, where a virus scanner may still have the new files open.
 	return n, atomicfile.Rename(tempDir, dir)
 }
 

@@ -7,10 +7,13 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// carryCounters preserves the counters of znodes when a move is undone, so that numbers issued since the move
-// are not reused. It pairs each deletion with a creation, starting from the end: both subtrees are in the
-// same order, preceded only by newly created parents. An accidental pairing in another kind of command merely
-// skips numbers.
+// carryCounters preserves sequence counters and versions when a move is undone, so that numbers issued since
+// the move are not reused.
+//
+// Undoing a move deletes the copy and recreates the source. Both subtrees appear in steps in the same order,
+// but the copy may be preceded by parents that the move created. The function therefore pairs deletions with
+// creations from the end, and copies the counters within each pair. If the command was not a move, an
+// accidental pairing only skips some numbers.
 func carryCounters(steps []Step) {
 	var created, deleted []Step
 	children := make(map[string][]string)

@@ -47,8 +47,8 @@ type Change struct {
 	Old  *State // nil if the command creates the znode
 	New  *State // nil if the command deletes it
 
-	OnlyACL bool // the data stays as it is, and is not in Old and New
-	Parent  bool // created only to hold another znode: undo leaves it if other clients use it
+	OnlyACL bool // only the ACL changes; Old and New contain no data
+	Parent  bool // an implicitly created parent; undo keeps it if other clients now use it
 
 	atSource bool // the znode is on the source ensemble of a move, Entry.Source
 }
@@ -86,7 +86,7 @@ type Draft struct {
 	err        error
 }
 
-// Len returns how many changes there are.
+// Len returns the number of changes, including those in [Draft.Source].
 func (d *Draft) Len() int {
 	if d.source != nil {
 		return len(d.changes) + d.source.Len()
@@ -105,7 +105,8 @@ func (d *Draft) Err() error {
 // HasEphemerals reports whether Add has left out an ephemeral znode.
 func (d *Draft) HasEphemerals() bool { return d.ephemerals }
 
-// Source returns the part of the draft for the other ensemble of a move, [Entry.Source].
+// Source returns the nested draft for a move between ensembles. It holds the changes on the source ensemble,
+// [Entry.Source].
 func (d *Draft) Source() *Draft {
 	if d.source == nil {
 		d.source = &Draft{}

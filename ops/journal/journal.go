@@ -21,7 +21,7 @@ import (
 // Retention limits. The oldest entries are deleted first.
 const (
 	maxEntries = 100
-	maxTotal   = 256 << 20 // bytes of all files
+	maxTotal   = 256 << 20 // combined size of all entry files
 	maxAge     = 30 * 24 * time.Hour
 )
 
@@ -203,7 +203,7 @@ func (j Journal) ids() ([]int, error) {
 
 func (j Journal) file(id int) string { return filepath.Join(j.dir, strconv.Itoa(id)) }
 
-// read returns an entry, with its changes if they are wanted.
+// readEntry reads an entry's header and, if changes is true, its list of changes.
 func (j Journal) read(id int, changes bool) (Entry, []Change, error) {
 	f, err := os.Open(j.file(id))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -276,7 +276,7 @@ func (j Journal) ensureDir() error {
 	case !userdir.Owns(info):
 		return fmt.Errorf("%s belongs to another user", j.dir)
 	case info.Mode().Perm()&0o077 != 0:
-		return os.Chmod(j.dir, 0o700) //nolint:gosec // a folder
+		return os.Chmod(j.dir, 0o700) //nolint:gosec // a directory needs the execute bit
 	}
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// withChildPerms lets the administrators in an ACL create and delete children. This gives nobody new
-// authority, since administrators can change the ACL anyway.
+// withChildPerms returns a copy of acl in which every entry with the admin permission may also create and
+// delete children. This gives nobody new authority, since administrators can change the ACL anyway.
 func withChildPerms(acl []wire.ACL) []wire.ACL {
 	acl = slices.Clone(acl)
 	for i := range acl {
@@ -28,11 +28,12 @@ type parentAccess struct {
 	perm wire.Perm
 }
 
-// prepareParents makes sure that the session may create and delete the znodes of steps. Otherwise the undo of
-// a move could delete the copy, and then fail to restore the source.
+// ensureParentAccess makes sure that the session may create and delete the znodes in steps. Otherwise the
+// undo of a move could delete the copy, and then fail to restore the source.
 //
-// If the command itself restricted a parent, prepareParents relaxes that ACL and updates the parent's step,
-// which later restores or deletes it. Any other restricted parent is an error, and nothing is changed.
+// If the command being undone created a parent or changed its ACL, this function relaxes that ACL with
+// withChildPerms. The parent's own step later restores or deletes it. Any other parent that denies access is
+// an error, and nothing is changed.
 func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
 	stepOf := make(map[string]*Step)
 	examples := make(map[parentAccess]wire.MultiOp)
@@ -73,7 +74,7 @@ func prepareParents(ctx context.Context, c *ops.Conn, steps []Step) error {
 		}
 	}
 	for _, parent := range restricted {
-		relaxed := *parent.now // the undo's own journal entry shares the original
+		relaxed := *parent.now // copy it, because the undo's own journal entry refers to the original
 		relaxed.ACL = withChildPerms(relaxed.ACL)
 		stat, err := c.SetACL(ctx, parent.Path, relaxed.ACL, relaxed.stat.Aversion)
 		if err != nil {
@@ -93,7 +94,7 @@ func (s subtree) isRestricted() bool {
 // withRelaxedParents returns a subtree that the session can create, even if a parent's saved ACL forbids
 // creating children. It also returns the original steps of the parents that it relaxed.
 func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed subtree, restrict []Step) {
-	if len(c.Identities()) > 0 { // the import adds these to its temporary ACLs
+	if len(c.Identities()) > 0 { // unnecessary: the import grants the session's digest identities temporary access
 		return s, nil
 	}
 	reported := sync.OnceValue(func() []wire.Identity {
@@ -115,7 +116,8 @@ func (s subtree) withRelaxedParents(ctx context.Context, c *ops.Conn) (relaxed s
 	return relaxed, restrict
 }
 
-// restoreRelaxed recreates a subtree with relaxed parents, and then gives those their saved ACLs.
+// restoreRelaxed recreates a subtree. Parents whose saved ACL forbids creating children get a relaxed ACL
+// first, and their saved ACL at the end.
 func restoreRelaxed(ctx context.Context, c *ops.Conn, tree subtree, o UndoOptions) error {
 	tree, restrict := tree.withRelaxedParents(ctx, c)
 	if err := restore(ctx, c, tree, o); err != nil {

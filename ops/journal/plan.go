@@ -35,10 +35,10 @@ type Step struct {
 	Action string `json:"action"` // "create", "change" or "delete"
 	Path   string `json:"path"`
 
-	now, want      *State
-	parent         bool // see Change.Parent
-	onlyACL        bool // see Change.OnlyACL
-	hasPlaceholder bool // the znode has gained a placeholder child, which is deleted with it
+	now, want      *State // nil means that the znode does not, or should not, exist
+	parent         bool   // see Change.Parent
+	onlyACL        bool   // see Change.OnlyACL
+	hasPlaceholder bool   // zooctl has since added a placeholder child (recipelayout.Placeholder), which is deleted too
 }
 
 // plan compares the current znodes with a command's changes, and returns the steps that revert the changes
@@ -46,7 +46,7 @@ type Step struct {
 func plan(ctx context.Context, c *ops.Conn, changes []Change) ([]Step, error) {
 	changes = slices.Clone(changes)
 	slices.SortFunc(changes, func(a, b Change) int { return strings.Compare(sortKey(a.Path), sortKey(b.Path)) })
-	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // a file may repeat a znode
+	changes = slices.CompactFunc(changes, func(a, b Change) bool { return a.Path == b.Path }) // an entry file may list a znode twice
 	if err := c.Sync(ctx, "/"); err != nil {
 		return nil, err
 	}
@@ -133,8 +133,9 @@ func (e *ChangedError) add(path string) {
 	}
 }
 
-// checkChildren adds to changed the children that other clients created below znodes that will be deleted. If
-// the znode is only an implicitly created parent, its deletion is dropped from the returned steps instead.
+// checkChildren looks for children that other clients created below the znodes that the undo would delete,
+// and records them as conflicts. If such a znode is only an implicitly created parent, its deletion is
+// dropped from the returned steps instead.
 func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) ([]Step, error) {
 	var paths []string
 	toDelete := make(map[string]*Step)
@@ -168,7 +169,7 @@ func checkChildren(ctx context.Context, c *ops.Conn, steps []Step, changed *Chan
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.want == nil && toDelete[s.Path] == nil }), nil
 }
 
-// checkParents finds parents that other clients have deleted above the znodes that will be created.
+// checkParents records a conflict for each parent of a znode to recreate that is now missing or ephemeral.
 func checkParents(ctx context.Context, c *ops.Conn, steps []Step, changed *ChangedError) error {
 	var parents []string
 	known := make(map[string]bool)
@@ -196,9 +197,9 @@ func (s *State) equals(o *State) bool {
 	return !s.isEphemeral() && s.hasDataOf(o) && backup.SameACL(s.ACL, o.ACL)
 }
 
-// isBetween reports whether s could result from the change or its undo, even if either was interrupted. After
-// an interruption, the ACL may still be the temporary ACL that includes the session identities in own,
-// or the one from withChildPerms.
+// isExplainedBy reports whether the current state s could result from the change or its undo, even if either
+// was interrupted. If not, another client has modified the znode. An interruption can leave a temporary ACL:
+// either [backup.Temporary] with the session identities in own, or the result of withChildPerms.
 func (s *State) isBetween(change Change, own []wire.ACL) bool {
 	if s == nil {
 		return change.New == nil

@@ -34,13 +34,13 @@ type UndoOptions struct {
 	// called concurrently.
 	OnRevert func(znodes int)
 
-	// As in [backup.ImportOptions], for each subtree that is created.
+	// MaxAdvance and OnMessage are passed to [backup.ImportOptions] for each recreated subtree.
 	MaxAdvance int64
 	OnMessage  func(string)
 }
 
-// UndoWith is Undo with options. For a move between ensembles it checks both first, and deletes on one only
-// after it has created the znodes on the other.
+// UndoWith is like [Journal.Undo] but takes options. For a move between ensembles, it checks both ensembles
+// for conflicts first. It deletes the znodes on one only after it has recreated them on the other.
 func (j Journal) UndoWith(ctx context.Context, target *ops.Conn, id int, o UndoOptions) ([]Step, error) {
 	if o.OnRevert == nil {
 		o.OnRevert = func(int) {}
@@ -112,7 +112,7 @@ type ensembleChanges struct {
 	conn    *ops.Conn
 	changes []Change
 	steps   []Step
-	redo    *Draft
+	redo    *Draft // the undo's own changes, saved so that it can be undone in turn
 }
 
 // checkCost fails, before anything is written, if restoring the counters would take more than limit
@@ -183,7 +183,7 @@ func apply(ctx context.Context, c *ops.Conn, steps []Step, o UndoOptions) error 
 // subtree adapts a list of create steps to [backup.Tree].
 type subtree []Step
 
-// subtreesOf groups the steps that create znodes.
+// subtreesOf groups the create steps into subtrees. steps must be sorted depth-first.
 func subtreesOf(steps []Step) []subtree {
 	var trees []subtree
 	for _, s := range steps {

@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// UnsavedError reports that an unsaved command ran after the last saved command. It wraps
-// [ops.ErrBadVersion].
+// UnsavedError reports that the most recent command saved no undo data. Command is that command, and Before
+// is the latest entry that can be undone. The error wraps [ops.ErrBadVersion].
 type UnsavedError struct {
 	Command string
 	Before  Entry
@@ -29,7 +29,8 @@ func (e *UnsavedError) Error() string {
 // Unwrap returns [ops.ErrBadVersion].
 func (e *UnsavedError) Unwrap() error { return ops.ErrBadVersion }
 
-// An unsaved command leaves a mark: a file named ID.then-HASH, after the preceding entry and the ensemble.
+// markInfix is part of the name of a mark, the file that records a command without undo data. The name is
+// ID.then-HASH, where ID is the newest journal entry at that time and HASH identifies the ensemble.
 // Consecutive unsaved commands therefore share one file and evict no entries.
 const markInfix = ".then-"
 
@@ -103,7 +104,7 @@ func (j Journal) Last(ensemble string) (Entry, error) {
 	if err != nil || latest < all[i].ID {
 		return all[i], err
 	}
-	text, _ := os.ReadFile(j.file(latest) + markSuffix(ensemble)) // on a full disk it is empty
+	text, _ := os.ReadFile(j.file(latest) + markSuffix(ensemble)) // may be empty if the disk was full
 	command, _, _ := strings.Cut(string(text), "\n")
 	return Entry{}, &UnsavedError{cmp.Or(command, "the last command"), all[i]}
 }
@@ -121,7 +122,7 @@ func (j Journal) unsavedMarks() (map[string]int, error) {
 	return marks, err
 }
 
-// pruneUnsaved deletes the marks that follow the pruned entries, up to and including id.
+// pruneMarks deletes the marks attached to the entries up to and including id.
 func (j Journal) pruneUnsaved(id int) {
 	marks, _ := j.unsavedMarks() // a leftover mark is harmless
 	for name, after := range marks {

@@ -21,6 +21,7 @@ func (r *Recorder) Changes() ([]Change, error) {
 	return c.changes, err
 }
 
+// comparison accumulates the result of [Recorder.Changes].
 type comparison struct {
 	*Recorder
 

@@ -27,7 +27,8 @@ func (e *NameCollisionError) Error() string {
 	return "this file system ignores case, and " + e.Other + " has the file"
 }
 
-// For returns the error text in terms of znodes, given the znode whose file collided.
+// MessageFor returns an error message that mentions znode paths instead of file names. znode is the znode
+// whose file collided.
 func (e *NameCollisionError) For(znode string) string {
 	name, err := url.PathUnescape(path.Base(e.Other))
 	if err != nil || e.Other == "" {
@@ -49,7 +50,7 @@ func DetectCollisions(files Target, dir string) Target {
 // IgnoresCase reports whether the file system of dir is case-insensitive. To avoid writing, it probes
 // existing names in dir or its nearest ancestor that has a suitable name.
 func IgnoresCase(dir string) bool {
-	dir, _ = filepath.Abs(dir) // without a working directory, writing fails too
+	dir, _ = filepath.Abs(dir) // Abs fails only without a working directory, and then so does the write
 	for _, name := range sampleNames(dir) {
 		other := strings.Map(swapCase, name)
 		if file, err := os.Lstat(filepath.Join(dir, name)); err == nil && other != name {
@@ -66,7 +67,7 @@ func sampleNames(dir string) []string {
 		return nil
 	}
 	defer f.Close()
-	names, _ := f.Readdirnames(32) // none in an empty directory
+	names, _ := f.Readdirnames(32) // the result is empty for an empty or unreadable directory
 	return names
 }
 
@@ -85,6 +86,7 @@ func fold(name string) string {
 	return strings.ToUpper(name)
 }
 
+// collisionChecker is the [Target] that [DetectCollisions] returns for a case-insensitive file system.
 type collisionChecker struct {
 	Target
 
@@ -110,7 +112,7 @@ func (a *collisionChecker) check(name string) error {
 	}
 	entries, err := a.ReadDir(dir) // refresh the cache; another process may have changed the directory
 	if err != nil {
-		return nil //nolint:nilerr // the caller finds that out
+		return nil //nolint:nilerr // the operation that follows reports an unusable directory
 	}
 	a.spellings[dir] = make(map[string]string, len(entries))
 	for _, e := range entries {

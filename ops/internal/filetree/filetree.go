@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// Temporary is the name of a file until [Target.Replace] has completed it.
+// TempFileName is the temporary file that [Target.Replace] writes and then renames.
 const Temporary = ".zooctl-new"
 
 // Target is a writable directory tree. Names are relative and slash-separated; "." is the root. Symbolic
@@ -25,11 +25,11 @@ const Temporary = ".zooctl-new"
 type Target interface {
 	Lstat(name string) (fs.FileInfo, error)
 	ReadDir(name string) ([]fs.DirEntry, error)
-	// Holds reports whether a regular file has this content.
+	// Holds reports whether name is a regular file whose content equals data.
 	Holds(name string, data []byte) bool
 
 	Mkdir(name string) error
-	// Create fails if the name exists.
+	// Create writes a new file. It fails if name exists.
 	Create(name string, data []byte) error
 	// Replace writes a file atomically.
 	Replace(name string, data []byte, mode fs.FileMode) error
@@ -127,7 +127,7 @@ func (d Disk) Chmod(name string, mode fs.FileMode) error {
 }
 
 func (d Disk) Rename(from, to string) error {
-	top, err := d.Dirs.Dir(".") // this closes the directories below, which may move
+	top, err := d.Dirs.Dir(".") // also closes the cached subdirectory handles, which the rename could make stale
 	if err != nil {
 		return err
 	}

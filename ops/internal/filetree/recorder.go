@@ -41,7 +41,7 @@ type node struct {
 	before  map[string]*node // the entries on disk
 }
 
-// list returns the entries of a directory.
+// loadEntries returns the entries of a directory, reading them from disk on first use.
 func (r *Recorder) list(dir *node) (map[string]*node, error) {
 	if dir.entries != nil {
 		return dir.entries, nil
@@ -114,7 +114,7 @@ func newFile(data []byte, mode fs.FileMode) *node {
 	return &node{mode: mode, size: int64(len(data)), sum: sha256.Sum256(data)}
 }
 
-// holds reports whether n has the same content as the overlay file written.
+// sameContent reports whether two files have the same content. The second, written, must be in the overlay.
 func (r *Recorder) holds(n, written *node) bool {
 	if !n.mode.IsRegular() || n.size != written.size {
 		return false

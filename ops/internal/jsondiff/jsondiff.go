@@ -12,11 +12,12 @@ import (
 	"unicode/utf8"
 )
 
-// Every field is listed with its whole path, so a small value can expand to gigabytes.
+// Limits on flattening a value. Every field is stored with its full path, so a small but deeply nested value
+// could otherwise expand to gigabytes.
 const (
 	maxDepth   = 100
 	maxBytes   = 32 << 20
-	fieldBytes = 100 // the memory of a field, besides its path and value
+	fieldBytes = 100 // estimated memory per field, excluding its path and value
 )
 
 // Diff returns a line for each removed ("-") and added ("+") field. An empty value has no fields.
@@ -58,11 +59,12 @@ func fieldsOf(data []byte) (map[string]string, bool) {
 		return nil, false
 	}
 	l := lister{data: data, in: json.NewDecoder(bytes.NewReader(data)), fields: make(map[string]string)}
-	l.in.UseNumber() // keeps the exact numbers
+	l.in.UseNumber() // avoids rounding to float64
 	return l.fields, l.value("", 0)
 }
 
-// lister collects the fields of one value. Its methods return false to give up.
+// flattener collects the leaf fields of one JSON value. Its methods return false if the value is ambiguous or
+// exceeds a limit.
 type lister struct {
 	data   []byte
 	in     *json.Decoder
@@ -74,7 +76,8 @@ func (l *lister) token() (json.Token, bool) {
 	from := l.in.InputOffset()
 	token, err := l.in.Token()
 	if s, ok := token.(string); ok && strings.ContainsRune(s, utf8.RuneError) {
-		// The decoder turns each half of a broken surrogate pair into this character.
+		// The decoder replaces an unpaired surrogate escape with U+FFFD, so different strings could compare
+		// as equal. Reject the string if its source may contain such an escape.
 		raw := bytes.ToLower(l.data[from:l.in.InputOffset()])
 		return token, !bytes.Contains(raw, []byte(`\ud`))
 	}
@@ -133,7 +136,7 @@ func (l *lister) list(path string, depth int) bool {
 	return true
 }
 
-// selector returns the part of a path that selects a field of an object.
+// fieldSelector returns the jq-style selector for an object key: .name, or ["name"] if it needs quoting.
 func selector(name string) string {
 	const plain = "_0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	if name == "" || strings.TrimLeft(name, plain) != "" {

@@ -30,9 +30,9 @@ func (r Range) String() string {
 	return strconv.Itoa(r.Min) + " to " + strconv.Itoa(r.Max)
 }
 
-// Census holds partial knowledge of which members are up, in an ensemble that has just committed a write. Its
-// methods enumerate all states consistent with these facts, and give a definite answer only if the states
-// agree.
+// Census records what is known about which members of an ensemble are up. The ensemble must have just
+// committed a write, so the live members form a quorum. The methods enumerate every set of live members that
+// fits these facts, and give a definite answer only if it is the same for all of them.
 type Census struct {
 	Quorum
 
@@ -68,6 +68,7 @@ func (c Census) states() []Set {
 	return []Set{c.Up}
 }
 
+// consistentStates returns the sets of live members that form a quorum and fit all facts in c.
 func (c Census) consistentStates() []Set {
 	unknown := slices.DeleteFunc(slices.Clone(c.Members), func(id int64) bool { return c.Up[id] || c.Down[id] })
 	with := func(isUp func(i int) bool) Set {
@@ -80,7 +81,7 @@ func (c Census) consistentStates() []Set {
 		}
 		return up
 	}
-	if len(unknown) > maxUnknown { // the worst and the best state bound all others
+	if len(unknown) > maxUnknown { // too many to enumerate; use only the worst and best cases
 		return []Set{c.Up, with(func(int) bool { return true })}
 	}
 	var all []Set
@@ -104,10 +105,10 @@ type Outcome struct {
 	Spare   Range  // number of further arbitrary server failures that can be tolerated
 }
 
-// Now returns the present state.
+// Now returns the outcome if no further member is lost.
 func (c Census) Now() Outcome { return c.Lose(nil, false) }
 
-// Lose returns the state after the loss of some members and, if leader is set, of the leader.
+// Lose predicts the outcome if the members in lost fail. If leader is true, the current leader fails too.
 func (c Census) Lose(lost Set, leader bool) Outcome {
 	var all []Outcome
 	for _, up := range c.states() {
@@ -141,11 +142,12 @@ func (c Census) Under(next Quorum, joining Set) Outcome {
 	return merge(all)
 }
 
-// leadersIn returns the members that may lead in a state. A server of weight 0 is never elected.
+// possibleLeaders returns the members of up that could be the current leader. A server of weight 0 is never
+// elected.
 func (c Census) leadersIn(up Set) []int64 {
 	able := slices.DeleteFunc(slices.Clone(c.Voters), func(id int64) bool { return !up[id] || c.Weight(id) == 0 })
 	likely := slices.DeleteFunc(slices.Clone(able), func(id int64) bool { return !c.Leaders[id] })
-	if len(likely) == 0 { // the leader changed while the servers were asked
+	if len(likely) == 0 { // the leader changed while the servers were being queried
 		return able
 	}
 	return likely
@@ -156,6 +158,8 @@ func (q Quorum) outcome(up Set) Outcome {
 	return Outcome{Commits: answer(spare >= 0), Left: Range{left, left}, Spare: Range{max(spare, 0), max(spare, 0)}}
 }
 
+// merge combines possible outcomes. Answers that disagree become CannotTell, and ranges widen to cover all
+// values.
 func merge(all []Outcome) Outcome {
 	sum := all[0]
 	for _, o := range all[1:] {

@@ -43,8 +43,8 @@ func Resolve(ctx context.Context, lookUp LookUp, names []string) Hosts {
 	return all
 }
 
-// Machines returns the addresses of a host in one family, IPv4 if it has any: an address of the other family
-// is usually the same machine again.
+// Machines returns one address for each machine behind a host name. It uses only the IPv4 addresses if there
+// are any, because the IPv6 addresses usually belong to the same machines.
 func (h Hosts) Machines(host string) []netip.Addr {
 	ips := h.addresses(host)
 	return slices.DeleteFunc(slices.Clone(ips), func(ip netip.Addr) bool { return ip.Is4() != ips[0].Is4() })
@@ -87,7 +87,9 @@ const (
 	Equal
 )
 
-// ComparePeers compares two values of the form HOST:PORT:ELECTION[|…].
+// ComparePeers compares two peer addresses from server.N lines. Each has the form
+// HOST:QUORUM_PORT:ELECTION_PORT and may list alternatives separated by "|". It returns the best match of any
+// pair.
 func (h Hosts) ComparePeers(a, b string) Match {
 	best := Different
 	for one := range strings.SplitSeq(a, "|") {
@@ -118,7 +120,7 @@ func Split(address string) (host, ports string) {
 	return host, ports
 }
 
-// IsWildcard reports whether a host stands for all interfaces of a server.
+// IsWildcard reports whether host is empty or an unspecified address, such as 0.0.0.0.
 func IsWildcard(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return host == "" || (err == nil && ip.IsUnspecified())

@@ -17,7 +17,7 @@ type Set map[int64]bool
 type Quorum struct {
 	Voters  []int64
 	Groups  map[int64][]int64 // the servers of each group
-	Weights map[int64]int64   // a voter that is missing here weighs 1
+	Weights map[int64]int64   // vote weight by server ID; the default is 1
 }
 
 // ParseGroups reads the lines group.N=ID:ID… and weight.ID=N of /zookeeper/config. It leaves Voters empty.
@@ -47,7 +47,7 @@ func ParseGroups(config string) Quorum {
 	return q
 }
 
-// Weighted reports whether groups and weights decide, instead of a majority.
+// Weighted reports whether q uses hierarchical groups and weights instead of a simple majority.
 func (q Quorum) Weighted() bool { return len(q.Groups) > 0 }
 
 // Weight returns the weight of a server's vote.
@@ -72,7 +72,7 @@ func (q Quorum) Count(up Set) int {
 	return n
 }
 
-// Holds reports whether a set of servers can commit a write.
+// Holds reports whether the servers in up form a quorum.
 func (q Quorum) Holds(up Set) bool { return q.Spare(up) >= 0 }
 
 // Spare returns how many arbitrary servers in up can fail without losing the quorum. It returns -1 if up is
@@ -93,13 +93,14 @@ func (q Quorum) Spare(up Set) int {
 	}
 	slices.Sort(costs)
 	losses := 0
-	for _, cost := range costs[:counted-counted/2] { // break the cheapest groups until the rest are not a majority
+	for _, cost := range costs[:counted-counted/2] { // the worst case disables the groups that need the fewest failures, until the rest are not a majority
 		losses += cost
 	}
 	return losses - 1
 }
 
-// lossesToBreak returns the fewest losses after which a group has no majority, and whether it has any weight.
+// failuresToLoseMajority returns the smallest number of failures among up that leaves a group with at most
+// half of its weight. hasWeight reports whether the group's total weight is non-zero.
 func (q Quorum) lossesToBreak(group []int64, up Set) (losses int, hasWeight bool) {
 	var total, present int64
 	var weights []int64

@@ -17,7 +17,7 @@ func Next(s ops.Stat) int64 {
 	return int64(uint32(s.Cversion+s.NumChildren) / 2)
 }
 
-// InName reports whether a name or path ends with ten digits, as sequential ones do.
+// HasSuffix reports whether a name or path ends with ten digits, as a sequential znode's does.
 func InName(name string) bool {
 	return len(name) >= digits && strings.TrimLeft(name[len(name)-digits:], "0123456789") == ""
 }
@@ -29,6 +29,6 @@ func After(name string) int64 {
 	if len(number) != digits || number[0] != '0' {
 		return 0
 	}
-	n, _ := strconv.ParseInt(number, 10, 64) // ten digits fit
+	n, _ := strconv.ParseInt(number, 10, 64) // ten digits cannot overflow
 	return n + 1
 }

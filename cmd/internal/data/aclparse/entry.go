@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// IsHash reports whether the part of a digest id after the user is a hash of the servers' default algorithm, SHA-1.
+// IsHash reports whether secret, the part of a digest ID after "USER:", is a base64-encoded SHA-1 hash. SHA-1
+// is ZooKeeper's default digest algorithm.
 func IsHash(secret string) bool { return decodedSize(secret) == 20 }
 
 // MayBeHash is like IsHash but accepts the hash length of any digestAlg setting. It can be wrong, because a
@@ -24,6 +25,7 @@ func MayBeHash(secret string) bool {
 	return slices.Contains([]int{20, 28, 32, 48, 64}, decodedSize(secret))
 }
 
+// decodedSize returns the number of bytes that text encodes in base64, or 0 if it is not valid base64.
 func decodedSize(text string) int {
 	data, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
@@ -48,7 +50,8 @@ func (e *PasswordError) Hint() string {
 	return fmt.Sprintf("give digest:%[1]s:@FILE, digest:%[1]s:env:VAR, or digest:%[1]s alone to be asked for it", e.User)
 }
 
-// ErrRefused reports a well-formed entry that every server would reject. It wraps [ops.ErrInvalidACL].
+// ErrInvalidEntry reports an entry that parses but is unusable, because of an invalid ID or invalid
+// permissions. It wraps [ops.ErrInvalidACL].
 var ErrRefused = errtext.New(ops.ErrInvalidACL, "no server takes the entry")
 
 // Parse parses one ACL entry. A password reference in a digest entry is left for [WithHash] to resolve.
@@ -94,7 +97,8 @@ func parseFields(text string) (wire.ACL, error) {
 // hasPerms reports whether text, from which e was parsed, has a permissions field.
 func hasPerms(e wire.ACL, text string) bool { return text != e.Scheme+":"+e.ID }
 
-// Passwords returns a user's password. It reads the reference in where, or prompts if where is empty.
+// PasswordFunc returns a user's password. It reads passwordRef, which is @FILE or env:VAR, or prompts if
+// passwordRef is empty.
 type Passwords func(user, where string) (string, error)
 
 // WithHash resolves and hashes the password of an entry returned by [Parse], giving the form that servers
@@ -109,7 +113,7 @@ func WithHash(e wire.ACL, passwords Passwords) (wire.ACL, error) {
 	return e, err
 }
 
-// Read calls [Parse] and then [WithHash].
+// ParseAndHash parses one ACL entry and hashes its password, if it has one.
 func Read(text string, passwords Passwords) (wire.ACL, error) {
 	e, err := Parse(text)
 	if err != nil {

@@ -31,7 +31,8 @@ func digestParts(text string) (user, secret string, isDigest bool) {
 	return user, secret, isDigest
 }
 
-// Spellings returns the forms in which the identity may appear in an ACL.
+// StoredForms returns the strings under which the identity may appear in an ACL: the text as given, and the
+// hashed form if there is one.
 func (id Identity) Spellings() []string {
 	if id.hashed == "" {
 		return []string{id.text}
@@ -58,7 +59,7 @@ func (id Identity) Selects(e wire.ACL) bool {
 	return id.Is(e) || (e.Scheme == "digest" && strings.HasPrefix("digest:"+e.ID, id.text+":"))
 }
 
-// IsNamedBy is like Selects, but also accepts an entry for a network that contains the identity's address.
+// IsCoveredBy is like Matches, but also accepts an ip entry whose network contains the identity's address.
 func (id Identity) IsNamedBy(e wire.ACL) bool {
 	scheme, name, _ := strings.Cut(id.text, ":")
 	return id.Selects(e) || ops.ACLNames(e, wire.Identity{Scheme: scheme, ID: name})

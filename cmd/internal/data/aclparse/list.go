@@ -36,8 +36,8 @@ func Split(list string) []string {
 	return all
 }
 
-// ReadLists parses command-line arguments that each hold one or more entries, including the printed ACL of a
-// znode. It calls warn for entries that are valid but doubtful.
+// ParseLists parses command-line arguments that each hold one or more entries. An argument may be the output
+// of "zooctl acl get". It calls warn for valid entries that probably contain a typo.
 func ReadLists(lists []string, passwords Passwords, warn func(string)) ([]wire.ACL, error) {
 	var entries []wire.ACL
 	for _, list := range lists {
@@ -68,8 +68,12 @@ func CheckGrants(entries []wire.ACL) error {
 	return errtext.New(ErrRefused, "invalid ACL: no entry grants a permission: add letters from cdrwa after the last colon")
 }
 
-// readPrinted is like [Read], but explains a hash that the servers have hidden. The longer hashes of another
-// digestAlg setting are rejected, because a base64 password looks the same and would be stored in plain text.
+// parsePrintedEntry is like [ParseAndHash] for an entry that may have been copied from "zooctl acl get". It
+// returns a specific error for digest:USER:x, the redacted form that servers send to clients without the
+// admin permission.
+//
+// Hashes from a non-default digestAlg setting are rejected. A base64 password looks the same and would be
+// stored in plain text.
 func readPrinted(text string, passwords Passwords) (wire.ACL, error) {
 	e, err := Read(text, passwords)
 	if _, isPassword := errors.AsType[*PasswordError](err); !isPassword || !hasPerms(e, text) {

@@ -14,13 +14,14 @@ import (
 // mapping splits OLD=NEW at the first "=" before a scheme: hashes end with "=", too.
 var mapping = lazyregexp.New(`^(\w+:.*?)=(\w+:.*)$`)
 
-// Map replaces identities in ACLs.
+// Map holds the OLD=NEW identity replacements given with --map-acl.
 type Map []replacement
 
+// replacement is one OLD=NEW mapping.
 type replacement struct {
 	old  Identity
 	with wire.ACL
-	hits *selector.Selector
+	hits *selector.Selector // records whether OLD matched any entry
 }
 
 // Add parses an OLD=NEW mapping and registers OLD with tally, which warns if it never matches. Errors do not
@@ -40,11 +41,11 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 		}
 	}
 	if warning := TypoWarning(with); warning != "" {
-		tally.Add("--map-acl: " + warning) // never hit, so the tally always reports it
+		tally.Add("--map-acl: " + warning) // an entry that never matches makes tally print the warning
 	}
 	old := ReadIdentity(parts[1], passwords)
 	if slices.ContainsFunc(*m, func(r replacement) bool { return r.old == old && r.with != with }) {
-		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // never hit, so the tally always reports it
+		tally.Add(fmt.Sprintf("--map-acl names %v twice: only the last NEW counts", old)) // an entry that never matches makes tally print the warning
 	}
 	reason := "no ACL of the source has that identity"
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {

@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// NotWritten reports a file system error under the name that the user gave. It leaves EPIPE as it is.
+// WriteError converts a file system error to a [failure.ErrNotWritten] error that mentions name, the file
+// name that the user gave. A broken pipe and all other errors are returned unchanged.
 func NotWritten(name string, err error) error {
 	var reason string
 	if pipe.IsBroken(err) {
@@ -31,7 +32,7 @@ func NotWritten(name string, err error) error {
 func Temporary() (*os.File, error) {
 	f, err := os.CreateTemp("", "zooctl.*") // mode 0600: values may be secrets
 	if err == nil {
-		_ = os.Remove(f.Name()) // on Windows it stays until the system cleans up
+		_ = os.Remove(f.Name()) // fails on Windows, which cannot remove an open file
 	}
 	return f, err
 }

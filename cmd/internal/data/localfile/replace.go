@@ -14,8 +14,9 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/atomicfile"
 )
 
-// ReplaceBackup atomically replaces a file with the output of write. Incomplete output may create a new file
-// but never replaces an earlier backup; in that case kept is true.
+// ReplaceBackup atomically replaces a file with the output of write. If write reports that its output is
+// incomplete, an existing non-empty file is preserved and keptOld is true. Devices, pipes and inherited file
+// descriptors are written in place.
 func ReplaceBackup(ctx context.Context, name string, write func(*os.File) (complete bool, err error)) (kept bool, err error) {
 	writeAny := func(f *os.File) error {
 		_, err := write(f)

@@ -23,9 +23,11 @@ const (
 	addPrefix  hints.Hint = "disk:{name} reads it"
 )
 
-// treeGCPercent applies while a replayed tree is in memory. By default, garbage could double that memory.
+// treeGCPercent is the GOGC setting while a tree loaded from a data directory is in memory. With the default
+// of 100, the heap could grow to twice the size of the tree.
 const treeGCPercent = 25
 
+// openDisk loads the subtree at s from a data directory's snapshot and transaction logs.
 func (s Side) openDisk(ctx context.Context) (backup.Tree, func(), error) {
 	if err := ops.CheckPath(s.Path); err != nil {
 		return nil, nil, s.Fail(s.Path, err, "")
@@ -92,8 +94,8 @@ func absentHint(dir string, e *datadir.NotFoundError) string {
 	return fmt.Sprintf("%v; --at before-delete reads it as it was before, like --at %v", e.Deletion, e.Deletion.Before())
 }
 
-// divergedError accompanies a tree that a server would load from these files, but that differs from the
-// leader's tree.
+// divergedError is returned together with a tree that was loaded from a data directory but does not match the
+// digests in its transaction logs. A server started on these files would disagree with the leader.
 type divergedError struct{ error }
 
 func (d divergedError) Unwrap() error { return d.error }

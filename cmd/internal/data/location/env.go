@@ -12,25 +12,26 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Ensemble provides access to the ensemble of a location. Two values compare equal if the command line
-// specified the ensemble only once.
+// Ensemble provides access to the ensemble that a location is on. Two values are equal only if they come from
+// the same part of the command line, so unequal values may still refer to the same servers.
 type Ensemble interface {
 	Conn(ctx context.Context) (*ops.Conn, error)
+	// Keep returns a source of new sessions, for work that must survive session expiry.
 	Keep(ctx context.Context, service bool) *target.Sessions
 	// MaxValue returns the maximum size of a znode value, in bytes.
 	MaxValue(ctx context.Context) int
-	// Gate returns the mutation gate without checking the safeguards.
+	// Gate returns the pipeline for modifying znodes on this ensemble. It does not check the safeguards.
 	Gate() (*mutation.Gate, error)
-	// CheckGuards fails early if the safeguards forbid writing.
+	// CheckGuards returns an error if a safeguard (--read-only or --protected) forbids writing.
 	CheckGuards() error
 }
 
 // Names resolves the ensemble and file names in command arguments.
 type Names interface {
-	InContext(name string) Ensemble
-	OnServers(servers string) Ensemble
-	IsEnsemble(name string) bool // reports whether name is a context or a local cluster
-	DiskSide(arg string) (dir, path string, ok bool)
+	InContext(name string) Ensemble                  // returns the ensemble of a named zooctl context
+	OnServers(servers string) Ensemble               // returns the ensemble for a connection string
+	IsEnsemble(name string) bool                     // reports whether name is a context or a local cluster
+	DiskSide(arg string) (dir, path string, ok bool) // parses a disk: argument
 	LocalPath(name string) string
 }
 
@@ -38,7 +39,7 @@ type Names interface {
 type Env struct {
 	Names
 
-	Command  string   // for messages
+	Command  string   // command name, for messages
 	Home     Ensemble // default ensemble, for paths without a context prefix
 	In       io.Reader
 	StateDir string // directory for persistent state; may be ""

@@ -28,17 +28,17 @@ const copyQuota hints.Hint = "the quota of {path} is not copied: `zooctl quota s
 
 const storeAsValue hints.Hint = "if the file is a value, `zooctl create -p {path} --file {file}` stores it in a new znode"
 
-// Side is a location, that is, one side of a diff, cp or mv. It is a subtree of an ensemble or of a data
-// directory, an export file, or an export directory.
+// Side is a parsed location argument, such as the source or destination of diff, cp or mv. It refers to a
+// live subtree, a subtree in a ZooKeeper data directory, an export file, or an export directory.
 type Side struct {
 	*Env
 
 	Ensemble Ensemble // Env.Home, unless the argument specifies another ensemble
-	Arg      string   // as it was typed
-	Znode    bool
-	Marked   bool   // the argument begins with "@"
-	Disk     string // data directory of a disk: location, or ""
-	Path     string // znode path, or local file or directory name
+	Arg      string   // the original argument
+	Znode    bool     // the location is a live subtree of Ensemble
+	Marked   bool     // the argument begins with "@", which marks it as a local file
+	Disk     string   // data directory of a disk: location, or ""
+	Path     string   // znode path, or local file or directory name
 }
 
 // hostPortPath matches HOST:PORT/path. The port needs at least three digits, so that a directory name such as
@@ -70,9 +70,11 @@ func isDirectory(name string) bool {
 	return err == nil && info.IsDir()
 }
 
-// Open returns the tree at s and a function that closes it. An export directory that does not record its
-// znode path uses the path of other, or else the path recorded in an enclosing directory. If [Diverged] is
-// true for the error, the tree is still valid.
+// Open returns the tree at s and a function that closes it. other is the command's second location.
+//
+// An export directory that does not record its znode path uses the path of other, or else the path recorded
+// in an enclosing directory. If [IsDiverged] is true for the error, the tree is still usable and must be
+// closed.
 func (s Side) Open(ctx context.Context, other Side) (backup.Tree, func(), error) {
 	if s.Disk != "" {
 		return s.openDisk(ctx)
@@ -117,16 +119,16 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 		return nil, nil, e.Fail("", err, "")
 	}
 	if kind := datadir.Sniff(file); kind != "" {
-		_ = file.Close() // it was only read
+		_ = file.Close()
 		return nil, nil, e.missingDiskPrefix(name, kind)
 	}
 	t, err := backup.OpenFileLimit(file, maxValue)
 	if err != nil && datadir.IsArchive(file) {
-		_ = file.Close() // it was only read
+		_ = file.Close()
 		return nil, nil, e.archiveError(name)
 	}
 	if err != nil {
-		_ = file.Close() // it was only read
+		_ = file.Close()
 		return nil, nil, explain(err)
 	}
 	e.warnOfUTF16(name, file)
@@ -134,8 +136,8 @@ func (e *Env) openLocal(ctx context.Context, name, root, fallback string, maxVal
 	return t, func() { _ = file.Close() }, nil
 }
 
-// noticeOnce returns a function that prints a notice about a file in dir, once per file. A plan reads the
-// directory several times.
+// oncePerFileNotifier returns a function that prints a notice about a file in dir. It suppresses duplicates,
+// because an import reads the directory several times.
 func (e *Env) noticeOnce(dir, text string) func(file string) {
 	reported := make(map[string]bool)
 	return func(file string) {
@@ -177,6 +179,7 @@ func (e *Env) openSeekable(ctx context.Context, name string) (*os.File, error) {
 	return spool(input.Reader(ctx, f), name)
 }
 
+// spool copies r to an unlinked temporary file. name describes r in errors.
 func spool(r io.Reader, name string) (*os.File, error) {
 	f, err := localfile.Temporary()
 	if err != nil {

@@ -21,7 +21,7 @@ var errPoint = errors.New("not a zxid such as 0x100000007, or a time such as 12:
 // Point is the value of a flag that takes a zxid or a time.
 type Point struct{ datadir.Point }
 
-// Set parses s.
+// Set implements pflag.Value. It accepts the formats described in [PointHelp].
 func (p *Point) Set(s string) (err error) {
 	p.Point, err = parsePoint(s, time.Now())
 	return err
@@ -33,7 +33,7 @@ func (p *Point) String() string {
 		return ""
 	}
 	if !p.Time.IsZero() {
-		return p.Time.Format(time.RFC3339Nano) // the same moment in every time zone
+		return p.Time.Format(time.RFC3339Nano) // includes the UTC offset, so the text is unambiguous
 	}
 	return p.Point.String()
 }
@@ -78,6 +78,7 @@ func parseZxid(digits string, base int) (datadir.Point, error) {
 	return datadir.Point{Zxid: int64(zxid)}, nil
 }
 
+// lastTimeOfDay returns the most recent moment, today or yesterday, with the same time of day as clock.
 func lastTimeOfDay(clock, now time.Time) time.Time {
 	year, month, day := now.Date()
 	t := time.Date(year, month, day, clock.Hour(), clock.Minute(), clock.Second(), clock.Nanosecond(), now.Location())
@@ -90,7 +91,7 @@ func lastTimeOfDay(clock, now time.Time) time.Time {
 // At is the value of --at: a [Point], or "before-delete".
 type At struct{ Point }
 
-// Set parses s.
+// Set implements pflag.Value.
 func (a *At) Set(s string) error {
 	if before := (datadir.Point{BeforeDelete: true}); s == before.String() {
 		a.Point.Point = before

@@ -19,7 +19,8 @@ func (e *Env) warnOfUTF16(name string, file io.ReaderAt) {
 	}
 }
 
-// isNonASCIIUTF16 ignores read errors, which the export parser reports.
+// isNonASCIIUTF16 reports whether r starts with a UTF-16 byte order mark and contains a non-ASCII character.
+// It ignores read errors, which the export parser reports.
 func isNonASCIIUTF16(r io.Reader) bool {
 	unit := make([]byte, 2)
 	next := func() bool {

@@ -15,7 +15,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ChangeACLs edits the ACLs of the znodes at paths, and of all below them if recursive. See [acl.Change].
+// ChangeACLs edits the ACLs of the znodes at paths, and of their descendants if recursive is true. See
+// [acl.Change].
 func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit acl.Edit) (changed []acl.Changed, err error) {
 	roots, err := mergePaths(paths, recursive)
 	if err != nil {
@@ -63,7 +64,7 @@ func (g *Gate) ChangeACLs(paths []string, recursive bool, version int32, edit ac
 			if len(selected) > 1 {
 				g.reportStop(ctx, c.subject, partial.Count(countModified(changed), "ACL", "changed"), err)
 			}
-			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // the default hint warns against repeating
+			if version == ops.Any && errors.Is(err, ops.ErrOutcomeUnknown) { // override the default hint, which advises against retrying
 				return &failure.Failure{Op: g.Command, Err: err, Hint: "run the command again to finish; repeating an ACL change is safe"}
 			}
 			return err
@@ -102,6 +103,7 @@ func checkStorable(ctx context.Context, conn *ops.Conn, lists []acl.List, edit a
 	return nil
 }
 
+// addACL records an ACL change in the undo data, unless the ACL stays the same.
 func addACL(d *journal.Draft, path string, old, next []wire.ACL) {
 	if !slices.Equal(old, next) {
 		d.Add(journal.Change{Path: path, Old: &journal.State{ACL: old}, New: &journal.State{ACL: next}, OnlyACL: true})

@@ -27,7 +27,7 @@ type aclCheck struct {
 	firstLockout string // the first znode that the session can no longer administer
 	lockouts     int
 	uncertain    bool   // a new admin entry may or may not match the session
-	mistyped     string // session user whose password differs in a new ACL
+	mistyped     string // a user that the session logged in as, but whose password differs in a new ACL
 	noHash       string // warning for the first digest entry whose secret is not a hash
 	anonymous    string // first znode given an auth entry by an unauthenticated session
 }
@@ -62,8 +62,9 @@ func (k *aclCheck) add(ctx context.Context, path string, old, next []wire.ACL) {
 	}
 }
 
-// userWithOtherPassword returns a session user to whom entries grant the admin permission under a different
-// password, or "".
+// userWithOtherPassword detects a mistyped password. It returns a user that the session is authenticated as
+// and to whom entries grant the admin permission under a different password hash. It returns "" if there is
+// none.
 func (k *aclCheck) userWithOtherPassword(entries []wire.ACL) string {
 	for _, e := range entries {
 		if e.Scheme != "digest" || e.Perms&wire.PermAdmin == 0 || backup.IsHidden(e) {
@@ -84,7 +85,7 @@ var errNoIdentity = errtext.New(ops.ErrInvalidACL, "invalid ACL: auth: stands fo
 func (k *aclCheck) serverIdentities(ctx context.Context) []wire.Identity {
 	if !k.identitiesFetched {
 		k.identitiesFetched = true
-		k.serverIDs, _ = k.conn.WhoAmI(ctx) // on failure, the warning says "may lose"
+		k.serverIDs, _ = k.conn.WhoAmI(ctx) // without the result, a lockout is reported as uncertain
 	}
 	return k.serverIDs
 }

@@ -50,12 +50,14 @@ func unrestrictedSiblings(ctx context.Context, conn *ops.Conn, path string) (ope
 	return open
 }
 
+// hasRecipeChildren reports whether path is a recipe that keeps its state under fixed child znodes, which
+// have their own ACLs.
 func hasRecipeChildren(ctx context.Context, conn *ops.Conn, path string) bool {
 	stat, err := conn.Stat(ctx, path)
 	if err != nil || stat.NumChildren > maxListed {
 		return false
 	}
-	names, _, _ := conn.Children(ctx, path) // the new ACL may forbid it
+	names, _, _ := conn.Children(ctx, path) // best effort: the new ACL may forbid listing
 	return slices.ContainsFunc(recipelayout.Recognize(names), func(kind recipelayout.Kind) bool {
 		return slices.ContainsFunc(recipelayout.ParentZnodes(kind), func(folder string) bool { return slices.Contains(names, folder) })
 	})
@@ -64,7 +66,7 @@ func hasRecipeChildren(ctx context.Context, conn *ops.Conn, path string) bool {
 // Limits on the reads made only to produce warnings.
 const (
 	maxContainerReads = 100
-	maxListed         = 1000 // children; a longer list may not fit into a reply
+	maxListed         = 1000 // znodes with more children are skipped, since the reply might be too large
 )
 
 // containerSearch guesses from its contents whether a znode is a container created by a lock. Servers report

@@ -12,9 +12,11 @@ import (
 
 const keepContainer hints.Hint = "if a lock has created {path}, it is a container, which the servers delete with this value when it is empty: `zooctl create {keeper}` keeps it"
 
-// preserveContainerValue runs after a write that returned stat. A znode created by a lock is a container, so
-// the servers would delete it, value included, once it is empty. After the first write to such a znode, this
-// adds a placeholder child if a lock is in use, and otherwise prints a warning.
+// preserveContainerValue protects a value that was just written to path. stat is the result of that write.
+//
+// Locks create their parent znodes as containers, which the servers delete, value included, once they are
+// empty. After the first write to a znode that looks like such a container, this function adds a placeholder
+// child to keep it non-empty. If no lock is currently in use there, it only prints a notice.
 func (g *Gate) preserveContainerValue(ctx context.Context, conn *ops.Conn, path string, stat ops.Stat) {
 	if stat.Version != 1 || stat.Cversion == 0 || stat.DataLength == 0 || stat.NumChildren > maxListed || path == "/" {
 		return

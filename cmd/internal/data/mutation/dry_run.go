@@ -14,8 +14,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// recordDryRun runs c.write against the dry-run log. Since the safeguards are skipped, it attaches the log to
-// the context itself instead of trusting Do to keep the writes from the servers.
+// recordDryRun runs c.write so that its writes are recorded in g.DryRun instead of being sent. A dry run
+// skips the safeguards, so this function attaches the log to the context itself and does not rely on g.Do for
+// that.
 func (g *Gate) recordDryRun(c *change) error {
 	return g.Do(func(ctx context.Context, conn *ops.Conn) error {
 		err := c.write(dryrun.With(ctx, g.DryRun), conn)
@@ -32,8 +33,9 @@ func (g *Gate) writeProgress(phase string, total int) Bar {
 	return g.Progress(phase, total)
 }
 
-// warnOfRecorded checks the parent ACL of each znode that a dry run would create or delete. It skips new
-// parents and those in newACLs, because the plan has already checked their future ACLs.
+// checkDryRunPermissions warns if the session lacks the permission for a create or delete recorded in
+// g.DryRun. It skips parents that the dry run creates and those in pathsWithNewACL, because their current ACL
+// would not apply.
 func (g *Gate) warnOfRecorded(ctx context.Context, newACLs map[string]bool) {
 	for _, action := range []dryrun.Action{dryrun.Create, dryrun.Delete} {
 		written := make(map[*ops.Conn][]string)

@@ -13,8 +13,9 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// DeleteFound deletes the znodes below patterns that match filter and returns their number. A znode that
-// changed after it was selected is kept, because it may no longer match.
+// DeleteFound implements find --delete. It searches the subtrees selected by patterns, deletes the znodes
+// that match filter and returns their number. A znode that changed after it was selected is kept, because it
+// may no longer match.
 func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoot bool) (deleted int, err error) {
 	var targets []ops.Entry
 	var failures ops.Failures
@@ -50,7 +51,8 @@ func (g *Gate) DeleteFound(patterns []string, filter *find.Filter, noPreserveRoo
 	return deleted, cmp.Or(err, failures.OrNil())
 }
 
-// selectFound returns the znodes below patterns that a filter selects and that may be deleted.
+// selectForDeletion searches the subtrees selected by patterns and returns the deletable znodes that match
+// filter.
 func selectFound(ctx context.Context, conn *ops.Conn, patterns []string, filter *find.Filter, noPreserveRoot bool) ([]ops.Entry, ops.Failures, error) {
 	roots, failures, err := find.Matches(ctx, conn, patterns)
 	if err == nil && filter.SelectsAll() && !noPreserveRoot {

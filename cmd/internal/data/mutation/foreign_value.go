@@ -10,8 +10,8 @@ import (
 )
 
 // SaveForeignValue protects user data that a recipe is about to overwrite. Call it before the recipe sets the
-// znode to next, or deletes it if next is nil. If the znode has a value that isOwn does not recognize as the
-// recipe's, the mark is replaced by a full undo entry.
+// znode to next, or deletes it if next is nil. isRecipeValue reports whether a value was written by the
+// recipe. Any other value is saved in a full undo journal entry, which replaces m.
 func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string, next []byte, isOwn func([]byte) bool) error {
 	var data []byte
 	err := ops.Retry(ctx, ops.Unanswered, func() (err error) {
@@ -41,7 +41,7 @@ func (m *Mark) SaveForeignValue(ctx context.Context, conn *ops.Conn, path string
 	return nil // the znode keeps changing; the journal holds a recent value
 }
 
-// draftOfValue returns a journal draft for setting a znode to next, or deleting it if next is nil.
+// draftOfValue returns the undo data for setting a znode to next, or for deleting it if next is nil.
 func draftOfValue(ctx context.Context, conn *ops.Conn, path string, next []byte) (*journal.Draft, error) {
 	draft := &journal.Draft{}
 	if next == nil {

@@ -12,11 +12,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// MoveSteps holds callbacks for a move that is not atomic, or whose single transaction had an unknown
-// outcome.
+// MoveSteps holds callbacks that record the progress of a move, so that it can be resumed after an
+// interruption. A move done in one transaction calls them only if the transaction's outcome is unknown.
 type MoveSteps struct {
-	Copying func(context.Context) error // before the copy
-	Copied  func() error                // before the deletion
+	Copying func(context.Context) error // called before the copy starts
+	Copied  func() error                // called after the copy is complete, before the source is deleted
 }
 
 // Move moves a subtree of this ensemble to the destination of a plan, which may be on another ensemble. One
@@ -38,7 +38,7 @@ func (g *Gate) Move(source *backup.Move, to *Plan, steps MoveSteps) error {
 	if err != nil {
 		return err
 	}
-	to.g.Ensemble.Protected = to.g.Ensemble.Protected || g.Ensemble.Protected // two contexts may share a session
+	to.g.Ensemble.Protected = to.g.Ensemble.Protected || g.Ensemble.Protected // a protected and an unprotected context may share one session
 	to.write = func(ctx context.Context, conn *ops.Conn) error {
 		if to.source == nil {
 			if moved, err := source.AtOnce(ctx, to.subject); moved || err != nil {

@@ -28,8 +28,8 @@ var (
 // Ensemble describes the target of a change and its safeguards.
 type Ensemble struct {
 	Servers   string // connection string
-	Context   string // may be empty
-	Name      string // for messages
+	Context   string // name of the zooctl context; may be empty
+	Name      string // display name for messages
 	ReadOnly  bool
 	Protected bool
 }
@@ -41,7 +41,7 @@ func (e Ensemble) String() string {
 	return e.Name
 }
 
-// Bar shows the progress of long work.
+// Bar is a progress bar.
 type Bar interface {
 	Set(done int)
 	Show(phase string, done int)
@@ -66,7 +66,7 @@ type Gate struct {
 	Command  string
 	Ensemble Ensemble
 	Journal  journal.Journal
-	Imports  backup.Memory // may be nil
+	Imports  backup.Memory // records completed imports; may be nil
 
 	// DryRun, if set, records the writes instead of sending them. The safeguards are then skipped and the
 	// journal is not modified.
@@ -106,13 +106,15 @@ func (g *Gate) Admit() error {
 	return err
 }
 
-// Mark is the journal's record that a command ran without saving the old state.
+// Mark is a note in the undo journal that a command modified znodes without saving their old state. It lets
+// "zooctl undo" detect that the most recent change cannot be reverted.
 type Mark struct {
 	g *Gate
 	c change
 }
 
-// Unsaved calls Admit for a command that writes directly, and adds a mark to the journal.
+// Unsaved prepares for a command that writes directly and saves no undo data. It checks the safeguards with
+// [Gate.Admit] and adds a [Mark] to the journal.
 func (g *Gate) Unsaved() (*Mark, error) {
 	if err := g.Admit(); err != nil {
 		return nil, err
@@ -138,7 +140,7 @@ func (g *Gate) needsConfirmation(risky bool) bool {
 
 // change holds the state of one mutation as it passes through the pipeline.
 type change struct {
-	subject string // the paths, for the journal
+	subject string // summary of the affected paths, for the journal and messages
 	effect  string // for the prompt: "deletes /a from cluster dev"
 	risky   bool   // prompt even if the ensemble is not protected
 	lockout string // describes a loss of the admin permission, which undo cannot revert; or ""
@@ -164,6 +166,7 @@ func (g *Gate) gates(c *change) []*Gate {
 	return []*Gate{g, c.source}
 }
 
+// admitAndRun checks the safeguards, prompts if necessary, saves the undo data and then writes the change.
 func (g *Gate) admitAndRun(c *change) error {
 	if g.DryRun != nil {
 		return g.recordDryRun(c)
@@ -183,6 +186,8 @@ func (g *Gate) admitAndRun(c *change) error {
 	})
 }
 
+// admit checks the safeguards of every ensemble that c modifies and prompts for confirmation if necessary. It
+// reports whether the user was prompted.
 func (g *Gate) admit(c *change) (asked bool, err error) {
 	for _, side := range g.gates(c) {
 		if err := side.Check(); err != nil {

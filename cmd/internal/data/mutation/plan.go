@@ -22,7 +22,7 @@ type Plan struct {
 	plan    *backup.Plan
 	conn    *ops.Conn
 	deleted []string
-	pruned  int // deleted so far
+	pruned  int // number of znodes deleted so far
 	started bool
 	bar     Bar // progress bar of the current phase
 }
@@ -87,12 +87,14 @@ func (p *Plan) Changes() int {
 	return n[backup.Create] + n[backup.Change] + n[backup.Delete]
 }
 
-// Advances returns the number of znodes whose counters the plan advances.
+// Advances returns the number of znodes whose version or sequence counter the plan raises to match the
+// source.
 func (p *Plan) Advances() int { return p.plan.Advances() }
 
-// Unread returns the znodes that were not compared, as an error of the type [ops.Failures], or nil.
+// Unread returns an [ops.Failures] that lists the znodes that could not be read for comparison, or nil.
 func (p *Plan) Unread() error { return p.plan.Unread() }
 
+// add records the undo data for one step of the plan.
 func (p *Plan) add(s backup.Step) {
 	switch s.Action {
 	case backup.Create:
@@ -128,8 +130,8 @@ func stateOf(n *backup.Node) *journal.State {
 	return s
 }
 
-// completeDraft adds missing parents and the old state of pruned znodes to the journal draft, since the
-// comparison does not read them. It does nothing in a dry run.
+// completeDraft adds the undo data that the comparison did not read: the missing parents and the old state of
+// the znodes to prune. It does nothing in a dry run.
 func (p *Plan) completeDraft(ctx context.Context, conn *ops.Conn) error {
 	if p.g.DryRun != nil {
 		return nil

@@ -20,7 +20,7 @@ type planReview struct {
 
 	misspelt []selector.Misspelt
 	pruning  bool
-	pruneErr error // error for the first deletion that a misspelt pattern was meant to prevent
+	pruneErr error // set if --prune would delete a znode that a mistyped exclusion pattern was meant to protect
 }
 
 func newPlanReview(ctx context.Context, conn *ops.Conn, root, sourceRoot string) *planReview {
@@ -62,8 +62,9 @@ func correctedFlags(m selector.Misspelt) string {
 	return "a pattern cannot list several paths: " + m.List
 }
 
-// reportReview prints the warnings about a plan, or rejects it. Unmatched selectors are reported only if the
-// plan is complete, because they might match znodes that could not be read.
+// reportReview prints the warnings about a plan, or rejects it. Patterns and ACL mappings that matched
+// nothing are reported only if complete is true, meaning that every znode could be read. Otherwise they might
+// match an unreadable znode.
 func (g *Gate) reportReview(r *planReview, complete bool) error {
 	if r.pruneErr != nil {
 		return &failure.Failure{Op: g.Command, Path: r.root, Err: r.pruneErr}

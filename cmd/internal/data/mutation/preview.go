@@ -11,9 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/find"
 )
 
-// Dry runs of deletions share only the selection code with the real deletion. They predict which deletions
-// the servers would accept from one batch of reads. Running against the dry-run log would need a round trip
-// per znode.
+// This file implements --dry-run for deletions. It selects znodes with the same code as a real deletion, then
+// predicts from one batch of reads which deletions the servers would accept. Running the real deletion code
+// against a dryrun.Log, as other commands do, would need a round trip per znode.
 
 // PreviewRemove returns the znodes that [Gate.Remove] would try to delete, and the failures that reads can
 // predict.

@@ -26,8 +26,8 @@ type removal struct {
 	g           *Gate
 	opts        ops.RemoveOptions
 	roots       []string
-	nodesByRoot map[string][]ops.Entry // znodes to delete under each root, as saved in the draft
-	total       int                    // counted only on a terminal
+	nodesByRoot map[string][]ops.Entry // znodes to delete under each root, at the versions saved for undo
+	total       int                    // number of znodes to delete; counted only on a terminal
 	deleted     int
 	bar         Bar
 	results     []Removed
@@ -56,6 +56,8 @@ func (g *Gate) Remove(patterns []string, opts ops.RemoveOptions) ([]Removed, err
 	return r.results, err
 }
 
+// selectRoots expands patterns into r.roots. Unless NoPreserveRoot is set, it rejects a selection that would
+// delete every znode or /zookeeper.
 func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []string) error {
 	paths, failures, err := find.Matches(ctx, conn, patterns)
 	if err != nil {
@@ -64,7 +66,7 @@ func (r *removal) selectRoots(ctx context.Context, conn *ops.Conn, patterns []st
 	r.failures = failures
 	r.risky = r.opts.Recursive || !slices.Equal(paths, patterns)
 	if paths = recipelayout.WithoutPlaceholders(paths, patterns...); len(paths) == 0 {
-		r.results = []Removed{} // the patterns have matched, and there is nothing to delete
+		r.results = []Removed{} // only recipe placeholder znodes matched, if any; report an empty list
 	}
 	if r.roots, err = mergePaths(paths, r.opts.Recursive); err != nil {
 		return err
@@ -92,7 +94,7 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 	}
 	r.total = len(r.roots)
 	if r.opts.Recursive {
-		var unread ops.Failures // the deletion reports them
+		var unread ops.Failures // ignored here; the deletion reports the same failures
 		for _, root := range r.roots {
 			below, err := conn.Count(ctx, root)
 			if errors.Is(err, ops.ErrNoNode) {
@@ -109,6 +111,7 @@ func (r *removal) describe(ctx context.Context, conn *ops.Conn) error {
 	return nil
 }
 
+// readAll rebuilds the undo data for all roots. A script that deletes a single znode gets no undo data.
 func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
 	r.nodesByRoot = make(map[string][]ops.Entry)
 	r.draft = r.g.interactiveDraft()
@@ -124,7 +127,7 @@ func (r *removal) readAll(ctx context.Context, conn *ops.Conn) error {
 	return r.read(ctx, conn, r.roots...)
 }
 
-// read adds the znodes at roots to the journal draft and to r.nodesByRoot.
+// readUndoState saves the znodes to delete under roots in the undo data (r.draft) and in r.nodesByRoot.
 func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) error {
 	if !r.opts.Recursive {
 		found, err := r.draft.AddDeletions(ctx, conn, roots)
@@ -145,7 +148,7 @@ func (r *removal) read(ctx context.Context, conn *ops.Conn, roots ...string) err
 	return nil
 }
 
-// Set shows the progress of the current deletion.
+// Set updates the progress bar. done counts only the znodes deleted under the current root.
 func (r *removal) Set(done int) { r.bar.Set(r.deleted + done) }
 
 func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
@@ -173,9 +176,9 @@ func (r *removal) deleteAll(ctx context.Context, conn *ops.Conn) error {
 	return r.failures.OrNil()
 }
 
-// deleteRoot deletes znodes only at the versions saved in the journal, so that undo restores the latest data.
-// If another client writes in between, it saves again and retries. Without a usable draft it falls back to a
-// plain removal.
+// deleteRoot deletes one root. It deletes znodes only at the versions saved in the undo journal, so that undo
+// restores the latest data. If another client writes in between, it saves again and retries. If no undo data
+// can be saved, it falls back to a plain removal.
 func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) error {
 	for attempt := 1; r.draft != nil && r.draft.Err() == nil; attempt++ {
 		again, err := r.deleteSaved(ctx, conn, root)
@@ -199,6 +202,8 @@ func (r *removal) deleteRoot(ctx context.Context, conn *ops.Conn, root string) e
 	return err
 }
 
+// deleteSaved deletes the znodes under root at the versions saved for undo. It reports whether the caller
+// should reread them and retry, because another client changed a znode or added a child.
 func (r *removal) deleteSaved(ctx context.Context, conn *ops.Conn, root string) (again bool, err error) {
 	targets, exists := r.nodesByRoot[root]
 	switch {

@@ -33,14 +33,14 @@ func (g *Gate) checkUndoable(c *change) error {
 	return nil
 }
 
-// isDiskFull reports whether the journal ran out of space. That always deserves a warning, unlike the errors
-// of a service that never had a journal directory.
+// isDiskFull reports whether err means that the journal ran out of space. This is reported even without a
+// terminal. Other file system errors are not, because services often have no writable journal directory.
 func isDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG)
 }
 
-// save writes c.draft to the journal. If there is no draft or saving fails, it adds a mark instead and the
-// command continues.
+// saveUndo writes the undo data in c.draft to the journal. If there is none or saving fails, it records only
+// that the command ran (see [Mark]), and the command continues.
 func (g *Gate) save(c *change) {
 	if g.DryRun != nil {
 		return
@@ -63,6 +63,7 @@ func (g *Gate) save(c *change) {
 	}
 }
 
+// store creates, updates or discards the journal entry of c so that it matches c.draft.
 func (g *Gate) store(c *change) error {
 	switch {
 	case c.draft.Err() != nil:
@@ -124,9 +125,9 @@ func (g *Gate) forgetUndeleted(c *change, d *journal.Draft, err error) {
 	g.save(c)
 }
 
-// interactiveDraft returns an empty draft for a single-znode change, or nil if a script is making the change.
-// Scripts make such changes in loops, where saving would cost an fsync each and evict all other journal
-// entries.
+// interactiveDraft returns an empty draft to collect the undo data of a single-znode change. It returns nil,
+// which disables undo, if a script is making the change. Scripts make such changes in loops, where saving
+// would cost an fsync each and evict all other journal entries.
 func (g *Gate) interactiveDraft() *journal.Draft {
 	if !g.onTerminal() && !g.Typed {
 		return nil
@@ -134,7 +135,7 @@ func (g *Gate) interactiveDraft() *journal.Draft {
 	return &journal.Draft{}
 }
 
-// missingParents returns the znodes above path that do not exist, the nearest first.
+// missingParents returns the ancestors of path that do not exist, nearest first.
 func missingParents(ctx context.Context, conn *ops.Conn, path string) (missing []string) {
 	for path = ops.Parent(path); len(path) > 1; path = ops.Parent(path) {
 		if _, exists, err := conn.Exists(ctx, path); exists || err != nil {
@@ -145,7 +146,8 @@ func missingParents(ctx context.Context, conn *ops.Conn, path string) (missing [
 	return missing
 }
 
-// addParents records in d the creation of the missing ancestors of the path below.
+// addMissingParents records in d that the missing ancestors of a path will be created, so that undo deletes
+// them.
 func addParents(ctx context.Context, conn *ops.Conn, d *journal.Draft, below string) {
 	for _, path := range missingParents(ctx, conn, below) {
 		acl, err := conn.DefaultACL(ctx, path)

@@ -119,10 +119,12 @@ func (g *Gate) saveAndSend(ctx context.Context, conn *ops.Conn, t *transaction, 
 	return send(ctx, conn, t.writes)
 }
 
-// missingVersion makes a write fail if another client creates a znode that was missing.
+// missingVersion is the expected version for a znode that did not exist when it was read. If another client
+// creates the znode in the meantime, the write fails instead of overwriting data that was not saved.
 const missingVersion = math.MaxInt32
 
-// read builds a new draft from the current state and returns the writes pinned to the versions that it read.
+// readAndPin rebuilds the undo data from the current state of the znodes. It returns a copy of the writes
+// that is conditional on the versions that it read.
 func (t *transaction) read(ctx context.Context, conn *ops.Conn) ([]wire.MultiOp, error) {
 	t.draft = &journal.Draft{}
 	needsNoState := func(w wire.MultiOp) bool { return w.Op == wire.OpCheck || isSequential(w) }

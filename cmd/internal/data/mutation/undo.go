@@ -12,8 +12,9 @@ import (
 	"github.com/zooctl/zooctl/ops/journal"
 )
 
-// Undo reverts the changes of a journal entry on this ensemble. source is the gate for e.Source, or nil if
-// that field is empty. A dry run skips the safeguards.
+// Undo reverts the changes of a journal entry on this ensemble. If the entry is a move between ensembles,
+// source is the Gate of the ensemble that the znodes came from. Otherwise it is nil. A dry run skips the
+// safeguards.
 func (g *Gate) Undo(e journal.Entry, source *Gate, opts journal.UndoOptions) (steps []journal.Step, err error) {
 	opts.OnMessage = g.Notice
 	undo := func(ctx context.Context, conn *ops.Conn) (err error) {

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Set replaces the data of a znode if its version is version, or [ops.Any]. With create it creates a missing
-// znode and its parents.
+// Set replaces the data of a znode. It fails unless the znode has the given version or version is [ops.Any].
+// If create is true, a missing znode is created together with its parents.
 func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat ops.Stat, err error) {
 	t := &transaction{writes: []wire.MultiOp{ops.SetOp(path, data, version)}, createParents: create}
 	t.change = change{subject: path, valueOf: path, draft: g.interactiveDraft()}
@@ -33,7 +33,7 @@ func (g *Gate) Set(path string, data []byte, version int32, create bool) (stat o
 			return err
 		}
 		_, err = conn.Create(ctx, path, data, ops.CreateOptions{Parents: true})
-		if errors.Is(err, ops.ErrNodeExists) { // another client was faster
+		if errors.Is(err, ops.ErrNodeExists) { // another client created it first
 			stat, err = conn.Set(ctx, path, data, writes[0].Version)
 		}
 		return err

@@ -1,7 +1,7 @@
 package pathstats
 
 const (
-	longestLiteral = 128 // bytes; it also bounds the memory of a node
+	longestLiteral = 128 // in bytes; longer names become *, which bounds the size of a trie node
 	sequenceDigits = 10  // length of a sequence number or a Unix timestamp
 	idDigits       = 16  // hex digits in a session ID; UUIDs and hashes have more
 )
@@ -31,7 +31,8 @@ func isGenerated(name string) bool {
 	return false
 }
 
-// appendStem appends the name with each of its numbers replaced by 0: worker-7 and worker-12 have one stem.
+// appendStem appends the stem of name, which is name with each run of digits replaced by 0. For example,
+// worker-7 and worker-12 both have the stem worker-0.
 func appendStem(stem []byte, name string) []byte {
 	for i := range len(name) {
 		switch {

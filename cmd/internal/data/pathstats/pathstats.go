@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	maxNumbered = 4
-	maxStems    = 32
+	maxNumbered = 4  // siblings that may differ only in their numbers before they are folded
+	maxStems    = 32 // distinct child names, ignoring numbers, before all children are folded
 	maxDepth    = 32
 	maxNodes    = 10_000
 )
@@ -71,8 +71,8 @@ func (f *Aggregator[C]) At(path string) *C {
 	return n.counters
 }
 
-// All yields each pattern that has counters: parents first, then names in order, then *.
-// A * stands for the names that are not listed beside it. Special characters of names are escaped.
+// All yields each pattern that has counters. Parents come first, then their literal children in sorted order,
+// then *. A * stands for all siblings that are not listed by name. Glob characters in names are escaped.
 func (f *Aggregator[C]) All() iter.Seq2[string, *C] {
 	return func(yield func(string, *C) bool) { f.top.visit(pattern.Escape(f.prefix), 0, yield) }
 }
@@ -82,8 +82,8 @@ type node[C any] struct {
 	counters  *C // nil if no path has ended here
 	literal   map[string]*node[C]
 	star      *node[C]
-	stems     map[string]int // how many names have each stem; above maxNumbered they are in star
-	allFolded bool           // every name is in star
+	stems     map[string]int // number of child names per stem (see appendStem); a count above the limit means folded
+	allFolded bool           // all children have been folded into the wildcard child
 }
 
 func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) bool {
@@ -103,7 +103,8 @@ func (n *node[C]) visit(path string, depth int, yield func(string, *C) bool) boo
 	return n.star == nil || n.star.visit(path, depth+1, yield)
 }
 
-// childOf returns the node that name belongs to, and folds its siblings if name is one too many.
+// childOf returns the child of n for name, creating it if necessary. If adding name exceeds a limit, it folds
+// the affected siblings and returns the wildcard child.
 func (f *Aggregator[C]) childOf(n *node[C], name string) *node[C] {
 	if child := n.literal[name]; child != nil {
 		return child
@@ -144,7 +145,8 @@ func (f *Aggregator[C]) starOf(n *node[C]) *node[C] {
 	return n.star
 }
 
-// foldStem merges the children of n that have this stem into n.star. Future names with the stem go there too.
+// foldStem merges the children of n that have this stem into the wildcard child. Future names with the stem
+// go there too.
 func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
 	if n.allFolded {
 		return
@@ -165,7 +167,7 @@ func (f *Aggregator[C]) foldStem(n *node[C], stem string) {
 	}
 }
 
-// foldAll merges all children of n into n.star. Future names go there too.
+// foldAll merges all children of n into the wildcard child. Future names go there too.
 func (f *Aggregator[C]) foldAll(n *node[C]) {
 	children := n.literal
 	n.literal, n.stems, n.allFolded = nil, nil, true
@@ -174,7 +176,7 @@ func (f *Aggregator[C]) foldAll(n *node[C]) {
 	}
 }
 
-// absorb merges the detached subtree from into the subtree into.
+// mergeSubtree moves the counters and children of a detached node (from) to a node of the trie (into).
 func (f *Aggregator[C]) absorb(into, from *node[C]) {
 	f.nodes--
 	switch {
@@ -207,9 +209,9 @@ func (f *Aggregator[C]) shrink() {
 	}
 }
 
-// lowestFork returns the size of the subtree at n, and its deepest node that has several children and a
-// subtree of at least least-maxDepth nodes. Subtracting maxDepth allows for the chain of nodes above the
-// fork.
+// deepestLargeFork picks a node to fold. It returns the size of the subtree at n, and the deepest node in it
+// that has several children and a subtree of at least minSize-maxDepth nodes. Subtracting maxDepth allows for
+// a chain of single-child nodes above that node.
 func (n *node[C]) lowestFork(least int) (size int, fork *node[C]) {
 	children := slices.Collect(maps.Values(n.literal))
 	if n.star != nil {

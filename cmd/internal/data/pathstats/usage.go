@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Usage is the size of the znodes of one pattern.
+// Usage holds the number and total size of the znodes that match one pattern.
 type Usage struct {
 	Pattern string `json:"pattern"`
 	Size    int64  `json:"size"` // bytes of data
@@ -39,7 +39,8 @@ func Usages(visits iter.Seq2[ops.Visit, error], root string, depth int) ([]Usage
 	return all, nil
 }
 
-// Outermost returns the roots of subtrees that cover paths and do not overlap, and their lowest common ancestor.
+// DisjointRoots sorts paths and drops duplicates and descendants of other paths. It also returns the lowest
+// common ancestor of the result.
 func Outermost(paths []string) (roots []string, ancestor string) {
 	given := make(map[string]bool, len(paths))
 	for _, path := range paths {

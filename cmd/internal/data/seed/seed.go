@@ -23,7 +23,7 @@ const seedFromExport hints.Hint = "give the source an identity, or save what is 
 // Seed is an opened source of seed data. The zero value means that --seed was not given.
 type Seed struct {
 	env       *location.Env
-	name      string // as typed
+	name      string // the --seed argument
 	tree      backup.Tree
 	closeTree func()
 	super     string // superuser credentials as USER:PASSWORD, or ""
@@ -86,7 +86,7 @@ func (s *Seed) incompleteError(unread ops.Failures) error {
 	return s.env.Fail("", err, seedFromExport.With(s.name))
 }
 
-// survey reads the tree to its end, and counts its ACLs.
+// scanACLs reads the entire tree, which validates it, and collects statistics about its ACLs.
 func (s *Seed) survey(ctx context.Context) error {
 	for n, err := range s.tree.Nodes(ctx) {
 		if err != nil {
@@ -109,7 +109,7 @@ func (s *Seed) fill(ctx context.Context, servers []string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // all writes are acknowledged
+	defer func() { _ = conn.Close() }() // a close error is harmless, since every write has been acknowledged
 	counts, warnings, err := s.write(ctx, conn)
 	if err != nil {
 		return fmt.Errorf("--seed %s: %w", s.name, err)
@@ -124,7 +124,7 @@ func (s *Seed) fill(ctx context.Context, servers []string) error {
 func (s *Seed) write(ctx context.Context, conn *ops.Conn) (counts backup.Counts, warnings []string, err error) {
 	bar := s.env.Progress("seeded", 0)
 	defer bar.Stop()
-	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // only "/" exists
+	opts := backup.ImportOptions{Overwrite: true, MapACL: s.acls.storable, Progress: bar.Show} // Overwrite affects only "/", because the cluster is new
 	opts.OnMessage = func(line string) {
 		line, _, _ = strings.Cut(line, ": --max-advance") // drop the hint about an import flag that does not apply here
 		warnings = append(warnings, line)

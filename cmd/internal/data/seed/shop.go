@@ -21,7 +21,8 @@ const ShopSuggestions = `A small shop runs here. Try:
 // shopTimeout is a session timeout long enough to survive the faults that users inject in the demo.
 const shopTimeout = 40 * time.Second
 
-// OpenShop creates the demo's sample application. Its group members and its lock exist until leave is called.
+// OpenShop creates the sample znodes for "zooctl demo". The ephemeral ones, two group members and a lock,
+// exist until closeSession is called.
 func OpenShop(ctx context.Context, servers []string) (leave func(), err error) {
 	conn, err := ops.Dial(ctx, ops.Config{Servers: servers, SessionTimeout: shopTimeout})
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 )
 
 // gcThreshold is the number of unfinished events, about 14 MB, above which setUnfinished forces a garbage
-// collection. A command that has never succeeded has one unfinished event per znode.
+// collection. An event is unfinished until the child command succeeds for it, so a command that always fails
+// can accumulate one per znode.
 const gcThreshold = 50_000
 
 // Feed delivers the events of one Watcher.
@@ -44,7 +45,8 @@ type Feed struct {
 	isDirty    bool
 }
 
-// SaveTo returns a Save function that passes the watcher's state to write, with the unfinished changes in it.
+// SaveTo returns a function for [Feed.Save]. It passes the watcher's state to write, and includes the
+// unfinished events so that they are delivered again after a restart.
 func SaveTo(w *watch.Watcher, write func(*watch.State) error) func([]watch.Event) error {
 	return func(unfinished []watch.Event) error {
 		s := w.State()
@@ -53,7 +55,7 @@ func SaveTo(w *watch.Watcher, write func(*watch.State) error) func([]watch.Event
 	}
 }
 
-// Batches yields the changes. A batch counts as done when yield returns true.
+// Batches yields batches of watch events. A batch counts as delivered when yield returns true.
 func (f *Feed) Batches(ctx context.Context) iter.Seq2[[]watch.Event, error] {
 	f.minSaveInterval, f.wake = time.Second, make(chan struct{}, 1)
 	return func(yield func([]watch.Event, error) bool) {

@@ -1,4 +1,4 @@
-// Package grep selects the lines of values as grep(1) does.
+// Package grep searches znode values line by line, with the options of grep(1).
 package grep
 
 import (
@@ -15,7 +15,8 @@ import (
 // Syntax is a regular expression dialect.
 type Syntax int
 
-// Go's syntax is that of grep -E, except that \< and \> are plain characters.
+// Supported dialects. Go is the syntax of package regexp, which resembles grep -E but treats \< and \> as
+// literal characters.
 const (
 	Go       Syntax = iota
 	Extended        // grep -E
@@ -51,7 +52,7 @@ type Matcher struct {
 	spansLines bool           // the expression explicitly matches a newline
 	matched    bool           // the expression has matched at least once
 
-	basic        *regexp.Regexp // the expression in basic syntax, for SyntaxHint; nil if not needed or once it has matched
+	basic        *regexp.Regexp // the expression as grep -G would read it, for SyntaxHint; nil if not needed or once it has matched
 	basicMatched bool
 }
 
@@ -63,7 +64,7 @@ func Compile(text string, opts Options) (*Matcher, error) {
 	for part := range strings.SplitSeq(text, "\n") {
 		part, err := toGo(part, opts.Syntax)
 		if err == nil {
-			_, err = regexp.Compile(part) // alone, so that an error quotes what was typed
+			_, err = regexp.Compile(part) // compile each line separately, so that an error quotes only the user's text
 		}
 		if err != nil {
 			return nil, err

@@ -6,10 +6,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Search applies a Matcher to the znodes of a walk. It leaves out those that could not be read.
+// Search applies a Matcher to the znodes of a tree walk, skipping unreadable znodes. As in grep(1), a line is
+// selected if it matches or, with -v, if it does not.
 type Search struct {
 	*Matcher
-	Selected bool // a line has been selected so far
+	Selected bool // at least one line has been selected
 }
 
 // Count is the number of selected lines of a znode.
@@ -32,12 +33,12 @@ func (s *Search) Lines(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Match, erro
 					return
 				}
 			}
-			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // with -o, a selected line may produce no output
+			s.Selected = s.Selected || (s.opts.OnlyMatching && s.Count(v.Data) > 0) // with OnlyMatching, a selected line may produce no output
 		}
 	}
 }
 
-// Counts yields the count of every znode.
+// Counts yields the number of selected lines for each znode.
 func (s *Search) Counts(visits iter.Seq2[ops.Visit, error]) iter.Seq2[Count, error] {
 	return func(yield func(Count, error) bool) {
 		for v, err := range visits {

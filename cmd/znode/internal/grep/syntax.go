@@ -14,12 +14,14 @@ import (
 
 const useGrep hints.Hint = "back-references such as \\1 are not supported: `zooctl get PATH | grep RE` has them"
 
-// basicOperators need a backslash in basic syntax, and are plain characters without one.
+// basicOperators lists the characters that POSIX basic regular expressions treat as operators only after a
+// backslash.
 const basicOperators = "|+?(){}"
 
 var (
 	escapes = lazyregexp.New(`\\.`)
-	// wholeEscapes matches quoted text, or an escape with its digits.
+	// fullEscapeRegexp matches a complete escape sequence: \Q...\E, a hex or octal escape, or a backslash and
+	// one character.
 	wholeEscapes = lazyregexp.New(`\\Q.*?(?:\\E|$)|\\x\{\w+\}|\\x\w\w|\\[0-7]{1,3}|\\.`)
 	// element matches an escape sequence, a POSIX bracket expression, or a single character.
 	element = lazyregexp.New(`(?s)\\.|\[\^?\]?(?:\[:[a-z]+:\]|[^\]])*\]|.`)
@@ -84,6 +86,7 @@ func matchesNewline(text string) bool {
 	})
 }
 
+// crossesLines reports whether re uses the s flag or contains a class of all characters.
 func crossesLines(re *syntax.Regexp) bool {
 	isAny := re.Op == syntax.OpAnyChar || (re.Op == syntax.OpCharClass && slices.Equal(re.Rune, []rune{0, unicode.MaxRune}))
 	return isAny || re.Flags&syntax.DotNL != 0 || slices.ContainsFunc(re.Sub, crossesLines)

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/folder"
 )
 
-// countRefresh counts the changes needed to make an existing export directory match tree.
+// countDirectoryChanges counts the znodes and files that overwriting an existing export directory with tree
+// would create, change or delete.
 func countRefresh(ctx context.Context, to location.Side, tree backup.Tree) (n Copied, err error) {
 	changes, err := backup.PreviewFolder(ctx, localfile.LinkTarget(to.Path), tree, true)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// maxExportAttempts limits the attempts at a stable export.
+// maxExportAttempts limits how many times export --stable reads a subtree that keeps changing.
 const maxExportAttempts = 3
 
 // Exported is the result of an export to a file.
@@ -45,6 +45,8 @@ func ExportFile(ctx context.Context, conn *ops.Conn, path, name string, opts bac
 	return e, err
 }
 
+// retryUntilStable writes an export to f. If requireStable is true and the subtree changed during the export,
+// it truncates f and tries again.
 func retryUntilStable(f *os.File, wanted bool, export func(io.Writer) (backup.Summary, error)) (backup.Summary, error) {
 	for attempt := 1; ; attempt++ {
 		out := bufio.NewWriterSize(f, 64<<10)

@@ -40,7 +40,7 @@ func writeLocal(ctx context.Context, s location.Side, tree backup.Tree, overwrit
 	}
 	_, err = localfile.ReplaceBackup(ctx, s.Path, func(f *os.File) (complete bool, err error) {
 		written, err = writeExport(ctx, s, tree, f, bar.Show)
-		return true, err // Copy has already called checkReplacement
+		return true, err // callers have already checked that the file may be replaced
 	})
 	return written, err
 }

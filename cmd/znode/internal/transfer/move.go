@@ -27,13 +27,13 @@ const (
 type move struct {
 	from, to location.Side
 	opts     backup.ImportOptions
-	gate     *mutation.Gate // gate of the source ensemble
+	gate     *mutation.Gate // mutation pipeline of the source ensemble
 	source   *backup.Move
 
 	record  *moveRecord
 	earlier moveRecord // the record as left by earlier, interrupted runs
 	resumed bool       // this run continues an interrupted move
-	begun   bool       // this run may have written
+	begun   bool       // this run may have written to the destination
 }
 
 // Move copies a subtree and then deletes it, in a single transaction if possible. It returns the number of
@@ -96,8 +96,8 @@ func (m *move) targetExists(ctx context.Context) bool {
 	return exists
 }
 
-// begin saves the move record before the first write of a multi-step move. own holds the identities of the
-// destination session.
+// recordStart saves the move record, which makes the move resumable, before the first write of a multi-step
+// move. own holds the identities of the destination session.
 func (m *move) begin(ctx context.Context, own []wire.ACL) error {
 	if m.opts.DryRun {
 		return nil
@@ -106,7 +106,7 @@ func (m *move) begin(ctx context.Context, own []wire.ACL) error {
 	if !m.resumed {
 		m.record.removeRecoveryFile()
 	}
-	m.record.Sums = slices.Clone(m.record.Sums) // m.earlier shares the slice
+	m.record.Sums = slices.Clone(m.record.Sums) // m.previousRecord shares the slice
 	if err := m.record.add(ctx, m.source, own); err != nil {
 		return err
 	}
@@ -144,10 +144,11 @@ func (m *move) finish(err error) error {
 	if errors.Is(err, ops.ErrOutcomeUnknown) { // replace the default hint, which warns against retrying
 		return m.from.Fail(m.from.Path, err, hint)
 	}
-	m.to.Notice(hint) // a notice, because no error is printed after a signal
+	m.to.Notice(hint) // print the hint separately, because the error is not printed after a signal such as Ctrl-C
 	return err
 }
 
+// moveArguments returns the arguments of the mv command that resumes this move, for use in hints.
 func moveArguments(from, to location.Side, opts backup.ImportOptions) []string {
 	args := []string{from.Arg, hints.File(to.Arg)}
 	if opts.MaxAdvance != 0 && opts.MaxAdvance != backup.DefaultMaxAdvance {

@@ -31,7 +31,7 @@ func (m *move) toLocal(ctx context.Context) error {
 // store writes a durable copy to the destination file or directory.
 func (m *move) store(ctx context.Context) error {
 	err := m.withLocalCopy(ctx, func(tree backup.Tree, overwrite bool) error {
-		if overwrite || !hasContent(m.to.Path) { // otherwise the record would make an unrelated copy look like this move's
+		if overwrite || !hasContent(m.to.Path) { // with a move record, a retry would mistake an unrelated existing export for its own
 			if err := m.begin(ctx, nil); err != nil {
 				return err
 			}
@@ -48,7 +48,7 @@ func (m *move) store(ctx context.Context) error {
 		err = m.begin(ctx, nil)
 	}
 	if err == nil {
-		err = localfile.NotWritten(m.to.Path, localfile.Sync(m.to.Path)) // it is about to be the only copy
+		err = localfile.NotWritten(m.to.Path, localfile.Sync(m.to.Path)) // fsync before the source is deleted
 	}
 	switch {
 	case err == nil:
@@ -72,8 +72,9 @@ func (m *move) saveRecoveryFile(ctx context.Context, tree backup.Tree) error {
 	return localfile.NotWritten(m.record.recoveryFile(), err)
 }
 
-// withLocalCopy calls write with the tree that the destination must contain, unless it already does. When
-// resuming, the tree includes the znodes that earlier runs deleted from the source.
+// withLocalCopy calls write with the tree that the destination file or directory must contain. It does
+// nothing if the destination already contains the whole source. When resuming, the tree also includes the
+// znodes that earlier runs deleted from the source.
 func (m *move) withLocalCopy(ctx context.Context, write func(tree backup.Tree, overwrite bool) error) error {
 	if holdsAll(ctx, m.to.Path, m.source) {
 		return nil

@@ -53,7 +53,7 @@ func loadRecord(from, to location.Side) *moveRecord {
 // locationKey identifies a location independently of the working directory and context name.
 func locationKey(s location.Side) string {
 	if !s.Znode {
-		name, _ := filepath.Abs(s.Path) // without a working directory, the move fails
+		name, _ := filepath.Abs(s.Path) // Abs fails only without a working directory, and then so does the move
 		return "@" + name
 	}
 	g, err := s.Ensemble.Gate()
@@ -73,8 +73,8 @@ func (r *moveRecord) belongsTo(source *backup.Move) bool {
 	return r.exists && r.Czxid == root.Czxid && r.Ctime == root.Ctime
 }
 
-// add records the hashes of the source's values and ACLs. own holds the identities that the copy's ACLs
-// include temporarily; see [backup.Temporary].
+// addHashes records the hashes of the source's values and ACLs. own holds the destination session's
+// identities, which an import adds to restricted ACLs until it has finished; see [backup.Temporary].
 func (r *moveRecord) add(ctx context.Context, source *backup.Move, own []wire.ACL) error {
 	root := source.RootStat()
 	r.Czxid, r.Ctime = root.Czxid, root.Ctime

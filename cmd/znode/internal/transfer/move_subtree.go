@@ -74,8 +74,8 @@ func (m *move) planFirst(ctx context.Context, target *ops.Conn) (*mutation.Plan,
 	return nil, m.to.Fail(m.to.Path, err, hint)
 }
 
-// looksInterrupted reports whether the source appears to be left over from a move that finished copying but
-// has no record.
+// looksInterrupted detects an interrupted move whose record was lost. It reports whether the destination
+// already contains the entire source, and the source has or once had children.
 func (m *move) looksInterrupted(plan *mutation.Plan) bool {
 	return plan.Changes() == 0 && m.hasHadChildren()
 }
@@ -142,6 +142,8 @@ func (m *move) planResume(ctx context.Context, target *ops.Conn) (*mutation.Plan
 	return r.plan, nil
 }
 
+// compareForResume plans an overwrite of the destination and checks each difference against the record of the
+// interrupted move.
 func (m *move) compareForResume(ctx context.Context, prune bool) (r resumePlan, err error) {
 	opts := m.opts
 	opts.Overwrite, opts.Prune = true, prune

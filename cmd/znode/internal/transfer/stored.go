@@ -40,7 +40,7 @@ func openStored(name string) (tree backup.Tree, closeTree func()) {
 		if err != nil {
 			break
 		}
-		closeFile := func() { _ = f.Close() } // it is only read
+		closeFile := func() { _ = f.Close() }
 		if file, err := backup.OpenFileLimit(f, math.MaxInt32); err == nil {
 			return file, closeFile
 		}
@@ -49,7 +49,7 @@ func openStored(name string) (tree backup.Tree, closeTree func()) {
 	return nil, func() {}
 }
 
-// storedRoot returns the path that an earlier copy was made from, or "".
+// exportRoot returns the znode path recorded in an export file or directory, or "" if name is not an export.
 func storedRoot(name string) string {
 	tree, closeTree := openStored(name)
 	defer closeTree()
@@ -82,7 +82,8 @@ func countGaps(ctx context.Context, tree backup.Tree) (denied, hidden int, err e
 	return denied, hidden, nil
 }
 
-// hasAllHashes reports whether there is an earlier copy that can be imported with its ACLs.
+// hasAllHashes reports whether name is an existing export whose ACLs include every password hash. Servers
+// hide the hashes from sessions without the admin permission.
 func hasAllHashes(ctx context.Context, name string) bool {
 	tree, closeTree := openStored(name)
 	defer closeTree()
@@ -100,7 +101,9 @@ func hashesWouldBeLost(command, name string) error {
 	return &failure.Failure{Op: command, Path: name, Err: err, Hint: "name a new file, or give --auth an identity with ADMIN permission"}
 }
 
-// checkReplacement returns an error if an incomplete or diverged tree would replace an earlier copy.
+// checkReplacement prevents an existing export from being replaced by a worse one. It returns an error if
+// tree has unreadable znodes or would lose password hashes. It also fails if diverged is set, which means
+// that tree came from a data directory and does not match its digests.
 func checkReplacement(ctx context.Context, to location.Side, tree backup.Tree, diverged error) error {
 	if !hasContent(to.Path) {
 		return nil
