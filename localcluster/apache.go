@@ -21,20 +21,21 @@ type apache struct{}
 func (apache) inheritsSockets() bool { return false }
 
 func (apache) checkLinkFaults() error {
-	// Not advice: the message only lists the faults that the engine supports.
+	// Not advice: the quoted words name faults, so the check for commands suggested outside a hint does not
+	// apply.
 	return fmt.Errorf("%w: only the engine embedded can cut or delay links; 'pause' and 'kill' also work with Apache ZooKeeper", ErrNotForEngine)
 }
 
 func (apache) check(dist string) error {
-	if _, err := classpath(dist); err != nil { // first, to report a wrong --dist
+	if _, err := classpath(dist); err != nil { // checked before Java, so that a wrong --dist is always reported
 		return err
 	}
 	_, err := javaPath()
 	return err
 }
 
-// prepare writes the files that a server reads at its start: zoo.cfg, myid, and a configuration for each
-// logging library that distributions come with.
+// prepare writes the files that a server reads at startup: zoo.cfg, myid, and a configuration file for each
+// logging library that a distribution may include.
 func (apache) prepare(m nodeConfig) error {
 	data := filepath.Join(m.dir, "data")
 	if err := os.MkdirAll(data, 0o700); err != nil {
@@ -85,8 +86,8 @@ func (apache) prepare(m nodeConfig) error {
 // isRelease34 reports whether a distribution is ZooKeeper 3.4, which does not accept a client address in a
 // server.N line.
 func isRelease34(dist string) bool {
-	cp, _ := classpath(dist)                                            // check has already reported any error
-	found, _ := dirfiles.Match(filepath.Dir(cp), "zookeeper-3.4.*.jar") // likewise
+	cp, _ := classpath(dist)                                            // checkInstalled has already reported any error
+	found, _ := dirfiles.Match(filepath.Dir(cp), "zookeeper-3.4.*.jar") // an unreadable directory counts as no match
 	return len(found) > 0
 }
 
@@ -117,7 +118,7 @@ func (apache) command(m nodeConfig, _ []*os.File) (*exec.Cmd, []byte, error) {
 	}
 	cmd := exec.Command(java, "-Xmx1000m", "-Dznode.container.checkIntervalMs=1000", "-Dzookeeper.fastleader.maxNotificationInterval=1000",
 		"-Dzookeeper.jmx.log4j.disable=true",         // 3.4 needs this to start without log4j
-		"-cp", cp+string(os.PathListSeparator)+m.dir, // class data sharing covers only jars listed before any directory
+		"-cp", cp+string(os.PathListSeparator)+m.dir, // jars first: the JVM's class data sharing ignores jars listed after a directory
 		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(m.dir, "zoo.cfg"))
 	cmd.Dir = m.dir
 	return cmd, nil, nil
@@ -136,8 +137,8 @@ func javaPath() (string, error) {
 	return java, nil
 }
 
-// classpath returns the jars of a distribution: from dist, ZOOKEEPER_HOME, or the places where packages
-// install it.
+// classpath returns the Java classpath of an Apache ZooKeeper distribution. It uses the directory dist or, if
+// that is empty, ZOOKEEPER_HOME. If both are empty, it searches the usual installation directories.
 func classpath(dist string) (string, error) {
 	for _, named := range []struct{ what, dir string }{{"--dist", dist}, {"ZOOKEEPER_HOME", os.Getenv("ZOOKEEPER_HOME")}} {
 		if named.dir == "" {
@@ -149,14 +150,14 @@ func classpath(dist string) (string, error) {
 		return "", fmt.Errorf("%w: %s %s has no zookeeper-*.jar, neither itself nor in its lib", ErrNotHere, named.what, named.dir)
 	}
 	if debian := "/usr/share/java/zookeeper.jar"; isFile(debian) {
-		// The manifest of that jar names its dependencies, but no logging library.
+		// The jar's manifest lists its dependencies, except for a logging library.
 		return debian + ":/usr/share/java/slf4j-simple.jar", nil
 	}
 	for _, pattern := range []string{
 		"/opt/zookeeper*", "/opt/apache-zookeeper*", "/usr/local/zookeeper*", "/usr/local/apache-zookeeper*", "/usr/share/zookeeper",
 		"/opt/homebrew/opt/zookeeper/libexec", "/usr/local/opt/zookeeper/libexec",
 	} {
-		found, _ := filepath.Glob(pattern) // fails for a bad pattern only
+		found, _ := filepath.Glob(pattern) // fails only if the pattern is malformed
 		for i := len(found) - 1; i >= 0; i-- {
 			if cp, ok := jars(found[i]); ok {
 				return cp, nil

@@ -26,7 +26,8 @@ func assignedPorts(except string) map[int]string {
 	return kept
 }
 
-// portsToAvoid returns the ports that the cluster in dir must not choose, so that the others can start again.
+// portsToAvoid returns the client ports of all clusters except the cluster in dir. That cluster must not use
+// them even if they are free, because a stopped cluster needs its ports in order to restart.
 func portsToAvoid(dir string) []int { return slices.Collect(maps.Keys(assignedPorts(dir))) }
 
 // withPortOwner annotates an ErrPortInUse error with the name of another cluster that is assigned one of the

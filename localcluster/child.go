@@ -25,7 +25,8 @@ var (
 // [reexec.Child].
 func Child() (code int, ok bool) { return reexec.Child() }
 
-// reexecAs returns a command that starts this program in another role. Process lists show title.
+// reexecAs returns a command that re-executes this program as a supervisor or a server, depending on role.
+// The process appears in ps as "zooctl " followed by title.
 func reexecAs(role, title string) (*exec.Cmd, error) {
 	return reexec.Command(role, "zooctl "+title, filterEnv(os.Environ()))
 }

@@ -22,7 +22,7 @@ const stopToMove hints.Hint = "it can move after `zooctl cluster down {name} --k
 type Cluster struct {
 	name  string
 	dir   string
-	owner *supervisorHandle // set for a temporary cluster
+	owner *supervisorHandle // nil unless the cluster was returned by Temporary or Attached
 }
 
 // Up creates a cluster, or restarts it with its existing data, and returns when it is ready. already reports
@@ -56,6 +56,8 @@ func Up(ctx context.Context, spec Spec) (status Status, already bool, err error)
 	return *st, already, nil
 }
 
+// up makes one attempt at [Up]. It returns errClusterLocked if another process is starting or stopping the
+// cluster.
 func up(ctx context.Context, dir string, spec Spec) (st *Status, already bool, err error) {
 	known, err := readState(dir)
 	if errors.Is(err, ErrNoCluster) {
@@ -109,7 +111,8 @@ func launchPersistent(ctx context.Context, spec Spec, o supervisorInput) (*Statu
 	return st, nil
 }
 
-// absolute returns an absolute path, because the supervisor has another working directory.
+// absolutePath makes dir absolute, because the supervisor runs in a different working directory. An empty dir
+// stays empty.
 func absolute(dir string) string {
 	if abs, err := filepath.Abs(dir); err == nil && dir != "" {
 		return abs
@@ -184,7 +187,8 @@ func Attached(ctx context.Context, spec Spec) (*Cluster, Status, error) {
 	return &Cluster{spec.Name, dir, own}, *st, nil
 }
 
-// removeOrphaned removes the files of attached clusters whose supervisor was killed.
+// removeOrphaned removes the files of clusters that were started by [Attached] and whose supervisor was
+// killed before it could clean up.
 func removeOrphaned() error {
 	all, err := clusterNames()
 	for _, name := range all {
@@ -195,14 +199,14 @@ func removeOrphaned() error {
 		if s, err := readState(dir); err != nil || !s.Attached {
 			continue
 		}
-		if l, err := lockDir(dir); err == nil { // otherwise it is running
+		if l, err := lockDir(dir); err == nil { // a running supervisor would hold the lock
 			_ = removeLocked(dir, l) // after a failure the next call tries again
 		}
 	}
 	return err
 }
 
-// UniqueName returns a name that no other cluster has.
+// UniqueName returns a random cluster name.
 func UniqueName() string { return "run-" + strings.ToLower(rand.Text()[:10]) }
 
 // Folder returns the cluster's state directory, which is removed together with its data.
@@ -245,7 +249,7 @@ func List(ctx context.Context) ([]Status, error) {
 		})
 	}
 	wg.Wait()
-	// A directory without a state belongs to a cluster that is being created or removed.
+	// Omit directories without a state file. Their clusters are being created or removed.
 	return slices.DeleteFunc(list, func(s Status) bool { return s.missing }), ctx.Err()
 }
 
@@ -308,8 +312,8 @@ func (c *Cluster) callSupervisor(ctx context.Context, r request) (Status, error)
 	return *st, nil
 }
 
-// Down stops the cluster and removes its files, except for the data if keepData is set. It waits for every
-// process to exit.
+// Down stops the cluster and waits for its processes to exit. It removes the cluster's files unless keepData
+// is set. The files of a Cluster returned by [Temporary] or [Attached] are always removed.
 func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 	if c.owner != nil {
 		return errors.Join(c.owner.shutdown(ctx), removeDir(c.dir)) // removeDir cleans up if the supervisor was killed
@@ -326,7 +330,8 @@ func (c *Cluster) Down(ctx context.Context, keepData bool) error {
 			}
 			return true, err
 		}
-		// A supervisor that is starting or stopping still holds the lock.
+		// No supervisor answered, so remove the files here. If the directory is locked, a supervisor is
+		// starting or stopping, and the request is retried.
 		l, err := lockDir(c.dir)
 		if errors.Is(err, errClusterLocked) {
 			return false, nil

@@ -15,7 +15,7 @@ import (
 // request is a JSON message sent to the supervisor's control socket. The response is one supervisorReport.
 // After a request that shuts the cluster down, the connection stays open until the supervisor exits.
 type request struct {
-	Op     string     `json:"op"` // see handle; "keep" is "down" without removing the data
+	Op     string     `json:"op"` // see supervisor.handle; "keep" is like "down" but keeps the data
 	Nodes  []string   `json:"nodes,omitempty"`
 	Groups [][]string `json:"groups,omitempty"`  // for partition
 	OneWay bool       `json:"one_way,omitempty"` // for isolate and partition
@@ -24,10 +24,10 @@ type request struct {
 	Delay   time.Duration `json:"delay,omitempty"`   // for latency
 }
 
-// maxRequestSize is the size limit for a request, in bytes.
+// maxRequestSize is the size limit for a control request, in bytes.
 const maxRequestSize = 64 << 10
 
-// acceptRequests accepts requests until the socket is closed.
+// acceptRequests accepts connections on the control socket until it is closed.
 func (s *supervisor) acceptRequests(ctx context.Context) {
 	for {
 		c, err := s.control.Accept()
@@ -38,7 +38,7 @@ func (s *supervisor) acceptRequests(ctx context.Context) {
 	}
 }
 
-// serveRequest serves one request.
+// serveRequest authenticates the caller on c, executes one control request and sends the reply.
 func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	_ = c.SetReadDeadline(time.Now().Add(5 * time.Second)) // callers send the request at once
 	if err := checkCaller(c); err != nil {
@@ -64,6 +64,7 @@ func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	_ = c.Close()
 }
 
+// handle executes a control request. All operations except status run one at a time.
 func (s *supervisor) handle(ctx context.Context, r request) error {
 	switch r.Op {
 	case "status":
@@ -154,7 +155,7 @@ func (s *supervisor) restart(n *node) (err error) {
 	return s.launch(n, bound)
 }
 
-// haltAll stops servers concurrently.
+// stopNodes stops the selected servers concurrently. state is "stopped" for a graceful shutdown, or "killed".
 func (s *supervisor) haltAll(ctx context.Context, selectors []string, state string) error {
 	nodes, err := s.choose(ctx, selectors, s.running)
 	if err != nil {
@@ -166,14 +167,14 @@ func (s *supervisor) haltAll(ctx context.Context, selectors []string, state stri
 	})
 }
 
-// call sends a request to the supervisor of the cluster in dir. Without a supervisor, the error is
-// ErrNotRunning.
+// sendControlRequest sends a request to the supervisor of the cluster in dir and waits for the reply. It
+// returns ErrNotRunning if no supervisor is running.
 func call(ctx context.Context, dir string, r request) (*Status, error) {
 	c, err := dialControl(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = c.Close() }() // the answer is complete by then
+	defer func() { _ = c.Close() }() // a close error cannot affect the reply
 	stop := context.AfterFunc(ctx, func() { _ = c.Close() })
 	defer stop()
 	if err := json.NewEncoder(c).Encode(r); err != nil {

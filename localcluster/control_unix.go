@@ -34,7 +34,7 @@ func withControlPath(dir string, use func(path string) error) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(tmp) }() // the socket is connected or bound by then
+	defer func() { _ = os.RemoveAll(tmp) }() // the symlink is needed only to bind or connect
 	link := filepath.Join(tmp, "d")
 	if err := os.Symlink(dir, link); err != nil {
 		return err
@@ -62,7 +62,7 @@ func listenControl(dir string) (control net.Listener, err error) {
 
 // checkCaller fails unless the caller is this user or root.
 func checkCaller(c net.Conn) error {
-	u, _ := c.(*net.UnixConn) // the network is unix
+	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
 	if err == nil && uid != os.Getuid() && uid != 0 {
 		err = fmt.Errorf("the caller is another user (uid %d)", uid)
@@ -87,7 +87,7 @@ func dialControl(ctx context.Context, dir string) (net.Conn, error) {
 	case err != nil:
 		return nil, err
 	}
-	u, _ := c.(*net.UnixConn) // the network is unix
+	u, _ := c.(*net.UnixConn) // the control socket is always a Unix socket
 	uid, err := peerUID(u)
 	if err == nil && !trusted(uid) {
 		err = fmt.Errorf("%w: user %d answers at %s", ErrUntrusted, uid, controlFile(dir))

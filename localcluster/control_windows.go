@@ -40,7 +40,8 @@ func (l controlListener) Accept() (net.Conn, error) {
 	return controlConn{c, l.controlEndpoint}, err
 }
 
-// listenControl opens the supervisor's port, with new passwords.
+// listenControl opens the supervisor's control port on the loopback address, and writes its address and two
+// new passwords to the control file.
 func listenControl(dir string) (net.Listener, error) {
 	l, err := listenAt(loopback, 0)
 	if err != nil {
@@ -51,9 +52,9 @@ func listenControl(dir string) (net.Listener, error) {
 	return controlListener{l, r}, atomicfile.WriteNoFollow(controlFile(dir), text)
 }
 
-// checkCaller fails unless the caller has the password.
+// checkCaller verifies the caller's password and replies with the supervisor's password.
 func checkCaller(c net.Conn) error {
-	own, _ := c.(controlConn) // see Accept
+	own, _ := c.(controlConn) // controlListener.Accept always returns this type
 	if err := readPassword(c, own.Caller); err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ type serverInput struct {
 	Links   []server.Link `json:"links,omitempty"`
 	Tick    time.Duration `json:"tick,omitempty"`
 	Super   string        `json:"super,omitempty"`
-	TLSDir  string        `json:"tls_dir,omitempty"` // "" without TLS
+	TLSDir  string        `json:"tls_dir,omitempty"` // directory of the certificates, or "" without TLS
 	Seeded  bool          `json:"seeded,omitempty"`
 	SkipACL bool          `json:"skip_acl,omitempty"`
 	NoSync  bool          `json:"no_sync,omitempty"`
@@ -93,7 +93,8 @@ func serverMain() int {
 	return 0
 }
 
-// isKnownToPeers reports whether this server has run before, according to the data of the others.
+// isKnownToPeers reports whether this server has run before, according to the other servers' data
+// directories.
 func (in *serverInput) isKnownToPeers() bool {
 	nodes := filepath.Dir(filepath.Dir(in.Data))
 	return slices.ContainsFunc(in.Peers, func(p peer) bool {
@@ -101,6 +102,7 @@ func (in *serverInput) isKnownToPeers() bool {
 	})
 }
 
+// serve reads the configuration from stdin and runs an embedded server until it fails or is told to stop.
 func serve(logf func(string, ...any)) error {
 	var in serverInput
 	dec := json.NewDecoder(os.Stdin)
@@ -111,7 +113,7 @@ func serve(logf func(string, ...any)) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = lock.Close() }() // the kernel would release it too
+	defer func() { _ = lock.Close() }() // on failure, the lock is still released at exit
 	client, err := in.socketAt(clientFD)
 	if err != nil {
 		return err
@@ -125,7 +127,7 @@ func serve(logf func(string, ...any)) error {
 		OnMessage: func(line string) { logf("%s", line) }, TickTime: in.Tick, SuperDigest: in.Super, SkipACL: in.SkipACL, NoSync: in.NoSync,
 	}
 	if in.Seeded {
-		cfg.SASLUsers = map[string]string{} // makes the scheme sasl valid in ACLs
+		cfg.SASLUsers = map[string]string{} // a non-nil map makes the server accept sasl ACLs in the seed data
 	}
 	if in.TLSDir != "" {
 		if cfg.Secure, err = in.socketAt(secureFD); err != nil {
@@ -138,7 +140,7 @@ func serve(logf func(string, ...any)) error {
 	for _, p := range in.Peers {
 		cfg.Peers = append(cfg.Peers, server.Peer{ID: uint64(p.ID), Addr: p.Addr, Election: p.Election, Client: p.Client})
 	}
-	cfg.Join = in.isKnownToPeers() // matters only if its data is gone
+	cfg.Join = in.isKnownToPeers() // a known server that has lost its data must rejoin instead of bootstrapping
 	shareProcessors(len(in.Peers))
 	term := make(chan os.Signal, 1)
 	signal.Notify(term, syscall.SIGTERM)

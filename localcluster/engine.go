@@ -21,12 +21,12 @@ type nodeConfig struct {
 	secret     []byte
 	dist       string        // directory of the Apache distribution
 	faults     []server.Link // initial link faults
-	tick       time.Duration // 0 is the default
+	tick       time.Duration // ZooKeeper's tickTime, or 0 for the default
 	super      string        // USER:HASH of the super user, or ""
 	securePort int           // port for TLS clients, or 0
 	tlsDir     string        // directory that contains the certificates
 
-	seeded  bool // accept the sasl and x509 schemes in ACLs from seed data, even if no client can log in with them
+	seeded  bool // the cluster is populated by Spec.Seed, so accept sasl and x509 ACLs even if no client can log in with them
 	skipACL bool
 	noSync  bool // acknowledge writes without fsync
 }
@@ -35,11 +35,12 @@ type nodeConfig struct {
 type peer struct {
 	ID       int    `json:"id"`
 	Addr     string `json:"addr"`               // quorum address
-	Election string `json:"election,omitempty"` // used by apache only, and shown for both engines
-	Client   string `json:"client,omitempty"`   // client address, which members exchange
+	Election string `json:"election,omitempty"` // leader election address; the embedded engine only displays it
+	Client   string `json:"client,omitempty"`   // client address published in /zookeeper/config, or ""
 }
 
-// An engine is a kind of server: embedded or apache. Everything else about servers is the same for both.
+// An engine is a server implementation: zooctl's embedded server or Apache ZooKeeper. The supervisor manages
+// both through this interface.
 type engine interface {
 	// check returns nil if this machine can run the engine. Otherwise the error explains how to install the
 	// missing software. dist is the distribution directory, or "".
@@ -67,6 +68,6 @@ func engineOf(name string) (engine, error) {
 
 // portOf returns the port of l.
 func portOf(l net.Listener) int {
-	a, _ := l.Addr().(*net.TCPAddr) // see listenAt
+	a, _ := l.Addr().(*net.TCPAddr) // this package passes only TCP listeners
 	return a.Port
 }

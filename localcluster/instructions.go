@@ -20,14 +20,15 @@ type instruction struct {
 	Session int64         `json:"session,omitempty"` // for expire and disconnect; 0 is every session
 }
 
-// instructionResult is the server's answer, on an inherited descriptor.
+// instructionResult is an embedded server's reply to an instruction. It is sent as a JSON line on a pipe.
 type instructionResult struct {
 	Seq  int64  `json:"seq"`
 	Done int    `json:"done,omitempty"` // number of expired sessions or closed connections
 	Fail string `json:"fail,omitempty"` // error, or ""
 }
 
-// controller sends requests to one server process and receives its answers.
+// instructionClient is the supervisor's end of the pipes to one embedded server. It sends instructions and
+// receives their results.
 type controller struct {
 	out  io.Writer                         // the server's stdin
 	last atomic.Pointer[instructionResult] // the most recent reply
@@ -45,15 +46,15 @@ func (c *controller) readResults(answers io.Reader) {
 	}
 }
 
-// send sends a request and returns its number. It does not wait: the pipe buffers the request. Only one
-// goroutine sends at a time.
+// send sends an instruction and returns its sequence number, without waiting for the result. It must not be
+// called concurrently.
 func (c *controller) send(o instruction) (int64, error) {
 	c.seq++
 	o.Seq = c.seq
 	return c.seq, json.NewEncoder(c.out).Encode(o)
 }
 
-// result returns the answer to request seq, or nil.
+// result returns the server's latest reply if the server has executed instruction seq, and nil otherwise.
 func (c *controller) result(seq int64) *instructionResult {
 	if o := c.last.Load(); o != nil && o.Seq >= seq {
 		return o
@@ -64,8 +65,9 @@ func (c *controller) result(seq int64) *instructionResult {
 // expiryTimeout limits the wait for a session to expire, which needs a quorum.
 const expiryTimeout = 10 * time.Second
 
-// serveInstructions executes the requests from in and writes the answers to out. It returns when in ends or is invalid,
-// which means that the supervisor has ended.
+// serveInstructions runs in the server process. It executes the instructions from in and writes the results
+// to out. It returns when a read or write fails, which means that the supervisor has exited or closed the
+// pipe.
 func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 	answer := json.NewEncoder(out)
 	for {
@@ -96,8 +98,8 @@ func serveInstructions(in *json.Decoder, out io.Writer, s *server.Server) {
 	}
 }
 
-// newController returns a controller for a server that is about to start, and the pipe end for its answers. It
-// returns nil for an engine without such requests.
+// newInstructionClient returns an instructionClient for a server that is about to start, and the write end of
+// the reply pipe for the server to inherit. Both are nil for Apache ZooKeeper, which accepts no instructions.
 func (s *supervisor) newController() (*controller, *os.File, error) {
 	if s.engine.checkLinkFaults() != nil {
 		return nil, nil, nil
@@ -109,7 +111,7 @@ func (s *supervisor) newController() (*controller, *os.File, error) {
 	c := new(controller)
 	s.wg.Go(func() { // returns when the process exits or fails to start
 		c.readResults(answers)
-		_ = answers.Close() // read only
+		_ = answers.Close() // closing the read end cannot lose data
 	})
 	return c, theirs, nil
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// maxDelay is the largest delay for [Cluster.Latency]. Servers consider a leader dead after half a second
-// without a message.
+// maxDelay is the largest delay that [Cluster.Latency] accepts. It is far above the election timeout, which
+// is about half a second.
 const maxDelay = 10 * time.Second
 
-// Latency delays all traffic between the given servers and the others, in both directions. It returns when the
-// delay is in effect. Heal or a delay of 0 ends it.
+// Latency delays all traffic between the given servers and their peers, in both directions. It returns when
+// the delay is in effect. To remove the delay, call [Cluster.Heal] or pass a delay of 0.
 func (c *Cluster) Latency(ctx context.Context, nodes []string, delay time.Duration) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "latency", Nodes: nodes, Delay: delay})
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server"
 )
 
-// CutOptions modify how links are cut.
+// CutOptions are the options of [Cluster.Isolate] and [Cluster.Partition].
 type CutOptions struct {
-	OneWay bool // cut only the direction from the first servers to the others
+	OneWay bool // drop messages in only one direction; each method documents which
 }
 
 // Isolate cuts all peer links of the given servers, including the links between them. Messages are dropped,
@@ -113,7 +113,8 @@ func (s *supervisor) groups(ctx context.Context, selectors [][]string) ([][]*nod
 	return groups, nil
 }
 
-// cut cuts the given links and waits until the active servers have applied the change.
+// cutLinks drops all messages on the given links. It waits until the running, unpaused servers have applied
+// the change.
 func (s *supervisor) cut(ctx context.Context, links []directedLink) error {
 	if err := s.engine.checkLinkFaults(); err != nil {
 		return err
@@ -128,7 +129,7 @@ func (s *supervisor) cut(ctx context.Context, links []directedLink) error {
 	})
 }
 
-// linkFaults are the faults of all links.
+// linkFaults records which links between the cluster's servers are cut or delayed.
 type linkFaults struct {
 	cuts   map[directedLink]bool
 	delays map[directedLink]time.Duration
@@ -142,8 +143,8 @@ func (f linkFaults) clone() linkFaults {
 	return next
 }
 
-// updateLinks changes the faults of links and returns when the active servers have applied them. Other servers get
-// them when they resume or start.
+// updateLinks applies change to the link faults, and waits until each affected server has applied the new
+// faults. Paused and stopped servers receive the faults when they resume or start.
 func (s *supervisor) updateLinks(ctx context.Context, change func(linkFaults)) error {
 	s.mu.Lock()
 	old := s.faults
@@ -219,10 +220,12 @@ func (s *supervisor) heal(ctx context.Context) error {
 	return s.awaitRecovery(ctx, up)
 }
 
-// canServe returns the servers that are certain to be able to serve. They are a majority of active servers
-// that all have two-way links to each other and to no other active server, which could be a leader that only
-// some of them follow. It returns nil if there is no such set; which servers serve then depends on the
-// current leader.
+// servingQuorum returns the servers that are certain to be able to serve requests. They form a majority, are
+// running and not paused, and all have two-way links to each other. They must also have no two-way link to an
+// active server outside the group, because that server could be a leader that only some of them can follow.
+//
+// It returns nil if there is no such group. Some servers may then still serve, depending on which is the
+// leader.
 func (s *supervisor) canServe() []*node {
 	s.mu.Lock()
 	cuts := s.faults.cuts
@@ -245,7 +248,7 @@ func (s *supervisor) canServe() []*node {
 	return nil
 }
 
-// nodeLinks are the faults of one server's links.
+// nodeLinks describes the cut and delayed links of one server.
 type nodeLinks struct {
 	to, from []int                 // peers to which, and from which, messages are dropped
 	delays   map[int]time.Duration // delay of outgoing messages, by peer ID
@@ -284,7 +287,7 @@ func (l nodeLinks) longestDelay() time.Duration {
 	return longest
 }
 
-// String describes the faults; "" for none.
+// String describes the faults. It returns "" if there are none.
 func (l nodeLinks) String() string {
 	list := func(ids []int) string { return strings.Trim(strings.ReplaceAll(fmt.Sprint(ids), " ", ","), "[]") }
 	var parts []string

@@ -16,11 +16,12 @@ import (
 // loopback is the address of all ports, except for the client ports of a cluster with [Spec.Listen].
 const loopback = "127.0.0.1"
 
-// bridges are the interfaces by which containers reach this machine. Their addresses stay the same when a
-// laptop changes the network.
+// containerBridges lists the network interfaces through which containers reach this machine. They are
+// preferred because their addresses stay the same when a laptop moves to another network.
 var bridges = []string{"docker0", "podman0", "cni-podman0"}
 
-// parseListen returns [Spec.Listen] as the state stores it: "" for the loopback address.
+// parseListen validates a [Spec.Listen] value and normalizes it for the state file. The default loopback
+// address becomes "".
 func parseListen(text string) (string, error) {
 	if text == "" || text == loopback || text == "localhost" {
 		return "", nil
@@ -32,7 +33,7 @@ func parseListen(text string) (string, error) {
 	return ip.Unmap().String(), nil
 }
 
-// checkListen fails if the client ports cannot be bound to the address.
+// checkListen returns an error if this machine cannot listen on s.Listen.
 func (s *state) checkListen() error {
 	if s.Listen == "" {
 		return nil
@@ -58,7 +59,8 @@ func (s *state) localHost() string {
 	return s.bindHost()
 }
 
-// announcedHost returns the host of connection strings. It works on this machine and in its containers.
+// announcedHost returns the host to use in connection strings. If the cluster listens on all addresses, it
+// prefers an address that works both on this machine and in its containers.
 func (s *state) announcedHost() string {
 	if s.bindsAllAddresses() {
 		return s.hosts()[0]
@@ -111,11 +113,11 @@ func (s *state) hasClientAddress(addr string) bool {
 	return err == nil && slices.Contains(s.Ports, port) && slices.Contains(s.hosts(), host)
 }
 
-// listenAt listens on a port of host; 0 is any port.
+// listenAt listens on host and port. If port is 0, the system chooses a free port.
 func listenAt(host string, port int) (net.Listener, error) {
 	network := "tcp"
 	if net.ParseIP(host).To4() != nil {
-		network = "tcp4" // otherwise 0.0.0.0 opens IPv6, too
+		network = "tcp4" // with "tcp", 0.0.0.0 would also listen on IPv6
 	}
 	return tcp.Listen(context.Background(), network, address(host, port))
 }

@@ -27,7 +27,7 @@ func lockDir(dir string) (*flock.Flock, error) {
 		l := flock.New(lockFile(dir), flock.SetPermissions(0o600))
 		ok, err := l.TryLock()
 		switch {
-		case errors.Is(err, os.ErrNotExist): // the directory was removed in between
+		case errors.Is(err, os.ErrNotExist): // the directory was removed after MkdirAll
 			continue
 		case err != nil:
 			return nil, err
@@ -41,8 +41,8 @@ func lockDir(dir string) (*flock.Flock, error) {
 	}
 }
 
-// isCurrentLock reports whether the locked file is still the one in the directory. The previous owner may have removed
-// it, and so may rm -r.
+// isCurrentLock reports whether the file locked by l is still the lock file in dir. The previous lock holder
+// or the user may have deleted it, and a lock on a deleted file does not exclude new processes.
 func isCurrentLock(l *flock.Flock, dir string) bool {
 	mine, err1 := l.Stat()
 	there, err2 := os.Stat(lockFile(dir))

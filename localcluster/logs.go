@@ -60,14 +60,14 @@ type logReader struct {
 
 func (l *logReader) close() {
 	if l.f != nil {
-		_ = l.f.Close() // read only
+		_ = l.f.Close() // the file was opened read-only
 	}
 }
 
-// read yields the complete lines. more is false if the caller wants no more of them.
+// read yields the complete lines written since the last call. more is false if yield returned false.
 func (l *logReader) read(yield func(LogLine, error) bool) (more bool, err error) {
 	if l.f == nil {
-		f, err := os.OpenInRoot(filepath.Split(l.file)) // Windows can delete a file that is opened this way
+		f, err := os.OpenInRoot(filepath.Split(l.file)) // unlike os.Open, this lets Windows delete the file while it is open
 		if errors.Is(err, os.ErrNotExist) {
 			return true, nil // the server has not started yet
 		}

@@ -24,7 +24,8 @@ const (
 	busyBytes    = 16 << 20 // bytes, since memory was last returned
 )
 
-// reduceMemory reduces the memory use of this process until the returned function is called.
+// reduceMemory makes this process collect garbage more often and return unused memory when it is idle. The
+// returned function restores the previous behavior.
 func reduceMemory() (end func()) {
 	old := debug.SetGCPercent(serverGCPercent)
 	ctx, cancel := context.WithCancel(context.Background())

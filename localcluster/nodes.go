@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// maxBindAttempts is the number of attempts with other ports if a server that binds its own ports finds one in use.
+// maxBindAttempts limits how often startAll tries a new set of ports. If a server binds its own ports,
+// another program can take a port between the supervisor's choosing it and the server's binding it.
 const maxBindAttempts = 3
 
 // startAll starts every server for the first time and returns when they are ready.
@@ -35,6 +36,7 @@ func isPortInUseMessage(line string) bool {
 	return strings.Contains(line, "Address already in use") || strings.Contains(line, ErrPortInUse.Error())
 }
 
+// startOnce chooses ports, starts every server and waits until all are ready.
 func (s *supervisor) startOnce(ctx context.Context) error {
 	ports, err := reserveBlock(slices.Concat(s.Avoid, s.State.Ports, s.State.SecurePorts)...)
 	if err != nil {
@@ -84,7 +86,7 @@ func (s *supervisor) startOnce(ctx context.Context) error {
 			return err
 		}
 	}
-	closeAll(clients) // the servers have their own copies, and nothing accepts on these
+	closeAll(clients) // the servers have inherited their own copies of the sockets
 	closeAll(peerListeners)
 	closeAll(secure)
 	return s.awaitReady(ctx, s.nodes)
@@ -107,13 +109,15 @@ func (s *supervisor) bindSecure(ports *portBlock) (all []net.Listener, err error
 	return all, err
 }
 
-// configureMembers configures the servers. The ports between servers are new at every start, since no file on disk
-// contains them.
+// configureMembers returns a configured node for each server. peerListeners holds the quorum ports followed
+// by the election ports. Unlike client ports, they are not stored in cluster.json, and are chosen again
+// whenever the cluster starts.
 func (s *supervisor) configureMembers(peerListeners []net.Listener) []*node {
 	var peers []peer
 	for i := range s.State.Size {
 		p := peer{ID: i + 1, Addr: peerListeners[i].Addr().String(), Election: peerListeners[s.State.Size+i].Addr().String()}
-		// Curator follows /zookeeper/config. For 0.0.0.0 it takes the quorum address, which is the container's own.
+		// Do not publish 0.0.0.0 in /zookeeper/config. Apache Curator would replace it with the quorum host,
+		// 127.0.0.1, which inside a container refers to the container itself.
 		if !s.State.bindsAllAddresses() {
 			p.Client = address(s.State.bindHost(), s.State.Ports[i])
 		}
@@ -204,14 +208,14 @@ func (s *supervisor) reservePorts(n *node) {
 	s.mu.Unlock()
 }
 
-// releasePorts releases the reserved ports.
+// releasePorts releases the ports that reservePorts reserved for n.
 func (s *supervisor) releasePorts(n *node) {
 	s.mu.Lock()
 	reserved := n.reservedPorts
 	n.reservedPorts = nil
 	s.mu.Unlock()
 	for _, port := range reserved {
-		_ = port.Close() // it only reserved the port
+		_ = port.Close() // the socket carried no data
 	}
 }
 
@@ -225,7 +229,8 @@ func (n *node) addresses() []string {
 	return all
 }
 
-// halt stops a server, with SIGKILL if state is "killed".
+// stopNode stops a server, waits for it to exit, and records state as the reason. The shutdown is graceful
+// unless state is "killed".
 func (s *supervisor) halt(n *node, state string) {
 	s.mu.Lock()
 	p := n.proc

@@ -82,7 +82,7 @@ func (s *supervisor) paused(n *node) bool {
 	return n.state == "paused" && !n.proc.hasExited()
 }
 
-// active reports whether the server runs and is not suspended.
+// isActive reports whether the server is running and not paused.
 func (s *supervisor) active(n *node) bool { return s.running(n) && !s.paused(n) }
 
 // awaitRecovery waits until every server that has a quorum is ready. The other servers in nodes only have to

@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// firstPort is the first client port of a cluster, if it and the following ones are free.
+// defaultClientPort is the client port of a cluster's first server, provided that enough consecutive ports
+// are free.
 const firstPort = 2181
 
 // The port range for clusters. It lies below the ephemeral port range (from 32768 on Linux, 49152 on macOS),
@@ -131,7 +132,7 @@ func portsOf(ls []net.Listener) []int {
 
 func closeAll(ls []net.Listener) {
 	for _, l := range ls {
-		_ = l.Close() // it only reserved a port
+		_ = l.Close() // the listener may already be closed
 	}
 }
 

@@ -40,7 +40,8 @@ func querySrvr(ctx context.Context, addr string) (srvrAnswer, error) {
 	return srvrAnswer{version: a.Version, zxid: a.Zxid, mode: a.Mode}, nil
 }
 
-// sendFourLetterWord sends a four-letter word to a server and returns the answer: "" while the server does not serve.
+// sendFourLetterWord sends a four-letter word to a server and returns the reply. It returns "" and no error
+// if the server is running but not serving requests.
 func sendFourLetterWord(ctx context.Context, addr, word string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -80,7 +81,7 @@ func checkReplication(ctx context.Context, addrs []string) error {
 	defer func() {
 		for _, c := range conns {
 			if c != nil {
-				wg.Go(func() { _ = c.Close() }) // the znode is ephemeral anyway
+				wg.Go(func() { _ = c.Close() }) // on failure, the session and its ephemeral znode expire later
 			}
 		}
 		wg.Wait()
@@ -88,7 +89,7 @@ func checkReplication(ctx context.Context, addrs []string) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	// Below /zookeeper, the znode triggers no watch on the root.
+	// Create the znode under /zookeeper, so that it does not trigger a client's child watch on the root.
 	path := "/zookeeper/zooctl-ready-" + rand.Text()
 	if _, err := conns[0].Create(ctx, path, nil, ops.CreateOptions{Ephemeral: true}); err != nil {
 		return err

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// process is a started server.
+// process is the operating system process of one server.
 type process struct {
 	cmd     *exec.Cmd
 	pid     int
 	stdin   io.WriteCloser // closed when the supervisor exits, which stops the server
-	control *controller    // nil if the engine has none
+	control *controller    // nil for Apache ZooKeeper, which accepts no instructions
 	started time.Time
 	done    chan struct{} // closed when the process has been reaped
 	err     error         // exit status; valid once done is closed
@@ -35,8 +35,8 @@ func newStarter() *starter {
 	return s
 }
 
-// start runs cmd. Its output is appended to the file log. input is written to its standard input, which stays
-// open. When the process has been reaped, start calls ended and then closes done.
+// start starts cmd and appends its output to the file named log. It writes input to the process's stdin and
+// leaves stdin open. After the process exits, onExit is called and then the done channel is closed.
 func (s *starter) start(cmd *exec.Cmd, input []byte, log string, ended func()) (*process, error) {
 	out, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {

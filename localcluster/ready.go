@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// awaitReady waits until the given servers serve, and a write was committed and read through each of them.
+// awaitReady waits until the given servers are serving requests and a test write is visible on all of them.
 func (s *supervisor) awaitReady(ctx context.Context, nodes []*node) error {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()

@@ -30,8 +30,9 @@ func reservePort(addr string) (io.Closer, error) {
 		return nil, err
 	}
 	p := reservedPort(fd)
-	// Connections of the stopped server occupy the port for another minute. SO_REUSEADDR allows this bind
-	// nevertheless. It is cleared afterwards, because it would allow others to listen on the port.
+	// The stopped server's connections stay in TIME_WAIT for a minute, so binding the port needs
+	// SO_REUSEADDR. The option is cleared afterwards, because it would also let other programs listen on the
+	// port.
 	err = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 	if err == nil {
 		err = unix.Bind(fd, at)

@@ -41,9 +41,10 @@ func (s *supervisor) choose(ctx context.Context, selectors []string, eligible fu
 	return chosen, nil
 }
 
-// chooseIdle is like choose, for start and resume. These act on idle (stopped or paused) servers, which have
-// no role. A role selector therefore matches the idle servers that it last selected, so "start leader" undoes
-// "kill leader". If some servers are idle and a selection by role includes none of them, it is rejected.
+// selectIdleNodes is like selectNodes, for the start and resume operations. These act on idle (stopped or
+// paused) servers, which have no role. A role selector therefore matches the idle servers that it last
+// selected, so "start leader" undoes "kill leader". If some servers are idle and a selection by role includes
+// none of them, it is rejected. state describes the idle servers in that error.
 func (s *supervisor) chooseIdle(ctx context.Context, selectors []string, isIdle func(*node) bool, state string) ([]*node, error) {
 	selectors = s.replaceFormerRoles(selectors, isIdle)
 	chosen, err := s.choose(ctx, selectors, isIdle)
@@ -75,6 +76,7 @@ func (s *supervisor) replaceFormerRoles(selectors []string, isIdle func(*node) b
 // roleModes maps each role selector to the modes, as reported by srvr, that it matches.
 var roleModes = map[string][]string{"leader": {"leader", "standalone"}, "followers": {"follower"}}
 
+// find returns the servers that one selector matches.
 func (s *supervisor) find(ctx context.Context, sel string, eligible func(*node) bool) ([]*node, error) {
 	size := len(s.nodes)
 	if id, err := strconv.Atoi(sel); err == nil {
@@ -107,8 +109,8 @@ func (s *supervisor) find(ctx context.Context, sel string, eligible func(*node) 
 // electionWait is how long a role selector waits for a leader to be elected.
 const electionWait = 30 * time.Second
 
-// withRole returns the servers that have one of the modes. If a quorum can elect a leader, it waits
-// for that.
+// nodesWithRole returns the servers whose mode, as reported by srvr, is in modes. If there is a quorum but no
+// leader yet, it waits for the election.
 func (s *supervisor) withRole(ctx context.Context, modes []string) (found []*node) {
 	ctx, cancel := context.WithTimeout(ctx, electionWait)
 	defer cancel()

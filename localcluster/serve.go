@@ -28,7 +28,7 @@ type ServeOptions struct {
 	ID         int      // server ID; 0 reads it from the myid file
 	Properties []string // Java system properties, each KEY=VALUE
 	Log        io.Writer
-	// Started is called when the server listens, before it serves clients. It may be nil.
+	// Started, if not nil, is called once the server is listening. The server may not have a quorum yet.
 	Started func(Served)
 	// ClientTLS supplies the TLS settings that [ServerStatus] uses if the server has only a secure port. If
 	// ClientTLS is nil or returns nil, the query uses the server's own certificate.
@@ -136,7 +136,7 @@ func logger(w io.Writer) func(string, ...any) {
 // serverRunner holds the state of one call to Serve.
 type serverRunner struct {
 	logf  func(string, ...any)
-	file  string // zoo.cfg
+	file  string // path of zoo.cfg
 	zoo   *zoocfg.Config
 	cfg   server.Config
 	locks []*flock.Flock // locks on the data and log directories
@@ -148,14 +148,14 @@ type serverRunner struct {
 func (s *serverRunner) close() {
 	closeAll(s.open)
 	for _, l := range s.locks {
-		_ = l.Close() // the kernel would release it too
+		_ = l.Close() // on failure, the lock is still released at exit
 	}
 }
 
 // handOver transfers ownership of the listeners to the server, which will close them.
 func (s *serverRunner) handOver() { s.open = nil }
 
-// configure reads the file and builds the configuration of the server.
+// configure reads zoo.cfg and builds the server's configuration from it.
 func (s *serverRunner) configure(o ServeOptions) error {
 	flags, err := parseProperties(o.Properties)
 	if err != nil {
@@ -199,7 +199,7 @@ func (s *serverRunner) configure(o ServeOptions) error {
 	return nil
 }
 
-// parseProperties splits each KEY=VALUE.
+// parseProperties parses Java system properties of the form KEY=VALUE.
 func parseProperties(words []string) ([]zoocfg.Property, error) {
 	var all []zoocfg.Property
 	for _, w := range words {
@@ -269,8 +269,8 @@ func (s *serverRunner) listenOptional(ctx context.Context) error {
 	return err
 }
 
-// peerOf returns a member in the form that servers show to clients. A client port without an address means all
-// addresses, as in Apache ZooKeeper.
+// peerOf converts a server.N line from zoo.cfg to a server.Peer. A client port without a host gets the host
+// 0.0.0.0, as in Apache ZooKeeper.
 func peerOf(m zoocfg.Member) server.Peer {
 	p := server.Peer{ID: uint64(m.ID), Addr: joinHostPort(m.Host, m.Port), Election: joinHostPort(m.Host, m.Election), Observer: m.Observer}
 	if m.Client != nil {

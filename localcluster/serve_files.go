@@ -44,7 +44,8 @@ func readConfigFile(name string) (string, error) {
 	return string(b), err
 }
 
-// fileError distinguishes a missing file from one that cannot be read.
+// configFileError converts an error from reading a configuration file to ErrNoFile if the file is missing,
+// and to ErrConfig otherwise.
 func fileError(err error) error {
 	if bad, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: %s", ErrNoFile, bad.Path)
@@ -54,7 +55,7 @@ func fileError(err error) error {
 
 func joinHostPort(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
-// listenError shortens the system's error for an address.
+// listenError converts a failure to listen on addr to an ErrPortInUse or ErrConfig error.
 func listenError(addr string, err error) error {
 	if tcp.IsAddrInUse(err) {
 		return fmt.Errorf("%w: %s", ErrPortInUse, addr)
@@ -89,7 +90,8 @@ func (s *serverRunner) lockDataDirs() error {
 	return nil
 }
 
-// apacheDirs formats dataDir and dataLogDir for use in a "disk:" location.
+// apacheDirs returns dataDir and, if different, dataLogDir, separated by a comma. That is the syntax of the
+// import command's "disk:" argument.
 func (s *serverRunner) apacheDirs() string {
 	if s.zoo.LogDir == "" || s.zoo.LogDir == s.zoo.DataDir {
 		return s.zoo.DataDir
@@ -103,7 +105,7 @@ func findApacheData(dir string) string {
 		return ""
 	}
 	_, err := os.Stat(filepath.Join(dir, dataSubdir))
-	if filepath.Base(dir) != "version-2" || err == nil { // a new server whose dir is version-2 itself checks dir directly
+	if filepath.Base(dir) != "version-2" || err == nil { // search dir itself only if it is named version-2 and has no zooctl data yet
 		dir = filepath.Join(dir, "version-2")
 	}
 	entries, _ := os.ReadDir(dir) // a missing directory has no data
@@ -162,7 +164,7 @@ func isLoopback(ctx context.Context, host string) bool {
 	return err == nil && len(addrs) > 0
 }
 
-// userSecret returns the secret for all servers of this user.
+// userSecret returns the secret shared by all of this user's servers, and creates it on first use.
 func userSecret() ([]byte, error) {
 	clusters, err := clustersDir()
 	if err != nil {
@@ -205,7 +207,7 @@ func newSecret(name string) error {
 		return err
 	}
 	remove := func() error { return os.Remove(f.Name()) }
-	defer func() { _ = atomicfile.RetryIfInUse(remove) }() // the file has its final name by then
+	defer func() { _ = atomicfile.RetryIfInUse(remove) }() // removes only the temporary name; the hard link remains
 	_, err = f.WriteString(rand.Text() + rand.Text())
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err

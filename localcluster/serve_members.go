@@ -30,7 +30,7 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	if len(stored.Peers) == 0 || have == want {
 		return nil
 	}
-	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID // such a server checks with the other voters itself
+	canGrow := s.cfg.Reconfig && s.cfg.Alone && stored.Peers[0].ID == s.cfg.ID // reconfig can add members to this server, and it detects a conflicting ensemble on its own
 	if len(stored.Peers) == 1 && !stored.Changed {
 		only := stored.Peers[0].ID
 		if !canGrow && slices.ContainsFunc(s.cfg.Peers, func(p server.Peer) bool { return p.ID != only && !p.Observer }) && len(s.cfg.Peers) > 1 {
@@ -51,7 +51,8 @@ func (s *serverRunner) checkMembers(stored server.StoredMembers) error {
 	return nil
 }
 
-// describeMembers lists members by id.
+// describeMembers returns a sorted, comma-separated list of the members' IDs, optionally with their quorum
+// addresses.
 func describeMembers(peers []server.Peer, addresses bool) string {
 	var words []string
 	for _, p := range slices.SortedFunc(slices.Values(peers), func(a, b server.Peer) int { return int(a.ID) - int(b.ID) }) {
@@ -67,6 +68,7 @@ func describeMembers(peers []server.Peer, addresses bool) string {
 	return strings.Join(words, ", ")
 }
 
+// dataDirs formats the server's data and log directories for a message.
 func (s *serverRunner) dataDirs() string {
 	if s.cfg.LogDir == "" {
 		return s.cfg.DataDir

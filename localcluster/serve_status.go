@@ -22,7 +22,7 @@ type Running struct {
 	Mode    string `json:"mode"` // leader, follower, observer or standalone; "" if it does not serve
 	Version string `json:"version,omitempty"`
 	Zxid    string `json:"zxid,omitempty"`
-	Secure  bool   `json:"secure,omitempty"` // the port takes only TLS
+	Secure  bool   `json:"secure,omitempty"` // the port accepts only TLS connections
 }
 
 // ServerStatus queries the embedded or Apache ZooKeeper server that o configures. If the server is
@@ -36,8 +36,8 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	if err != nil {
 		return Running{}, err
 	}
-	// Keep only the key store and trust store properties. The JAAS file may be unreadable to this user, or
-	// configured for Kerberos.
+	// Keep only the key store and trust store properties. Others could make parsing fail needlessly: for
+	// example, the JAAS file may be unreadable to this user, or configured for Kerberos.
 	flags = slices.DeleteFunc(flags, func(p zoocfg.Property) bool {
 		key := strings.ToLower(p.Key)
 		return !strings.HasPrefix(key, "zookeeper.ssl.") || !strings.Contains(key, "store.")
@@ -78,7 +78,8 @@ func ServerStatus(ctx context.Context, o ServeOptions) (Running, error) {
 	return r, nil
 }
 
-// statusTimeout leaves time for the first TLS handshake of a JVM.
+// statusTimeout limits the query in ServerStatus. It is longer than probeTimeout because a JVM's first TLS
+// handshake is slow.
 const statusTimeout = 5 * probeTimeout
 
 // statusTLS returns the TLS settings for querying the secure port. Without client settings, it trusts only

@@ -8,7 +8,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/zoocfg"
 )
 
-// tlsConfig returns the configuration of the secure port. Unusable files and unknown names are errors.
+// tlsConfig returns the TLS configuration for the secure client port. It fails if a store cannot be loaded,
+// or if a protocol or cipher suite is not supported.
 func tlsConfig(z zoocfg.TLS) (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	key, err := readStore(z.Key)

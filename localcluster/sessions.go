@@ -11,15 +11,15 @@ import (
 // ErrNoSession means that the ensemble has no such session.
 var ErrNoSession = errors.New("no such session")
 
-// Expire expires a session as if its client had been silent for the session timeout: its ephemeral znodes are
-// deleted, and the client learns that the session has expired. It returns when the running servers have
-// applied that, except for those that are cut off from the quorum.
+// Expire expires a session as if its client had been silent for the session timeout. Its ephemeral znodes are
+// deleted, and the client learns that the session has expired. Expire waits until the running servers that
+// can reach a quorum have applied the expiry.
 func (c *Cluster) Expire(ctx context.Context, session int64) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "expire", Session: session})
 }
 
-// Disconnect closes the connections of a session, or of all sessions if it is 0. The sessions continue, and
-// their clients reconnect.
+// Disconnect closes the connections of a session, or of all sessions if session is 0. The sessions remain
+// valid, so their clients can reconnect.
 func (c *Cluster) Disconnect(ctx context.Context, session int64) (Status, error) {
 	return c.callSupervisor(ctx, request{Op: "disconnect", Session: session})
 }
@@ -69,13 +69,15 @@ func (s *supervisor) disconnect(ctx context.Context, session int64) error {
 
 // apacheAlternatives gives a workaround for each operation that Apache ZooKeeper does not support.
 //
-// Not advice: the texts only describe the faults that the engine supports.
+// Not advice: the texts mention commands only by name, so the check for commands suggested outside a hint
+// does not apply.
 var apacheAlternatives = map[string]string{
 	"expire":     "stop the client (kill -STOP) for longer than its session timeout, which --tick of 'cluster up' can shorten",
 	"disconnect": "'cluster restart' ends the connections of a server",
 }
 
-// sendSessionOp sends op to each active server in nodes, and returns the sum of the counts that they report.
+// sendSessionOp sends op, "expire" or "disconnect", to each running, unpaused server in nodes. It returns the
+// total number of sessions or connections that the servers report as affected.
 func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string, session int64) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
@@ -100,7 +102,8 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 	return done, nil
 }
 
-// request sends a request to the server and returns its result.
+// execute sends an instruction to the server and waits for the result. It returns the number of expired
+// sessions or closed connections.
 func (p *process) request(ctx context.Context, o instruction) (done int, err error) {
 	seq, err := p.control.send(o)
 	if err != nil {

@@ -23,11 +23,15 @@ var shimFiles = []string{
 	"bin/zookeeper-server-start.sh", "bin/zookeeper-server-stop.sh", "bin/zookeeper-shell.sh",
 }
 
-// WriteShim makes dir look like a distribution of Apache ZooKeeper, for test harnesses that start one. It
-// contains bin/zkServer.sh, a bin/java that runs an embedded server if called with the server's class and the
-// real java otherwise, the client bin/zkCli.sh, and the scripts bin/zookeeper-*.sh of Apache Kafka. All of
-// them run program, the path of a zooctl. It returns ErrBadSpec if dir exists and is neither empty nor written
-// by WriteShim.
+// WriteShim makes dir look like an Apache ZooKeeper distribution, so that test harnesses written for Apache
+// ZooKeeper run zooctl instead. program is the path of the zooctl executable. WriteShim creates these
+// scripts:
+//
+//   - bin/zkServer.sh and bin/zkCli.sh
+//   - bin/java, which runs an embedded server if given ZooKeeper's server class, and the real java otherwise
+//   - Apache Kafka's bin/zookeeper-*.sh
+//
+// It returns ErrBadSpec if dir is not empty, unless WriteShim created its contents.
 func WriteShim(dir, program string) error {
 	if strings.ContainsAny(program, "\n\x00") {
 		return errtext.New(ErrBadSpec, "%q cannot be used in a script", program)
@@ -64,5 +68,5 @@ func WriteShim(dir, program string) error {
 // isShim reports whether WriteShim has written dir.
 func isShim(dir string) bool {
 	text, err := readConfigFile(filepath.Join(dir, "bin", "zkServer.sh"))
-	return err == nil && strings.Contains(text, "'zooctl server shim' has written it") // not advice: the mark of a shim
+	return err == nil && strings.Contains(text, "'zooctl server shim' has written it") // not advice: this text identifies the generated script and is never shown
 }

@@ -59,7 +59,7 @@ const maxTick = time.Hour
 type Status struct {
 	Name    string        `json:"name" yaml:"name"`
 	Engine  string        `json:"engine" yaml:"engine"`
-	Up      bool          `json:"up" yaml:"up"`           // the supervisor runs, even if no server serves
+	Up      bool          `json:"up" yaml:"up"`           // the cluster's supervisor process is running; the servers may not be
 	Servers []string      `json:"servers" yaml:"servers"` // host:port of all servers
 	Nodes   []NodeStatus  `json:"nodes" yaml:"nodes"`
 	ReadyIn time.Duration `json:"ready_in,omitempty" yaml:"ready_in,omitempty"` // startup time; set only by the call that started the cluster
@@ -87,7 +87,7 @@ type NodeStatus struct {
 	Delay   time.Duration `json:"delay,omitempty" yaml:"delay,omitempty"`       // longest delay to a peer in DelayTo
 }
 
-// Faults lists the cut and delayed links of the server; "" for none.
+// Faults describes the server's cut and delayed links. It returns "" if there are none.
 func (n NodeStatus) Faults() string {
 	links := nodeLinks{to: n.CutTo, from: n.CutFrom, delays: make(map[int]time.Duration)}
 	for _, id := range n.DelayTo {
@@ -140,7 +140,8 @@ func (e *StateError) Error() string { return fmt.Sprintf("state file %s: %v", e.
 // Unwrap returns the reason.
 func (e *StateError) Unwrap() error { return e.Err }
 
-// validName is compiled on demand, because most commands do not need it.
+// clusterNamePattern matches valid cluster names. It is compiled on first use, because most commands do not
+// need it.
 var validName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$`) })
 
 func checkName(name string) error {
@@ -150,7 +151,7 @@ func checkName(name string) error {
 	return nil
 }
 
-// withDefaults sets the defaults of a Spec and checks it.
+// applyDefaultsAndValidate fills in the unset fields of s and returns an error if s is invalid.
 func (s *Spec) withDefaults() error {
 	if s.Name == "" {
 		s.Name = DefaultName
@@ -177,7 +178,7 @@ func (s *Spec) withDefaults() error {
 		return fmt.Errorf("%w: clients can use TLS with the engine embedded only, which is the default", ErrNotForEngine)
 	}
 	if user, password, _ := strings.Cut(s.Super, ":"); s.Super != "" && (user == "" || password == "") {
-		return fmt.Errorf("%w: the super user is not of the form USER:PASSWORD", ErrBadSpec) // the value may contain a password
+		return fmt.Errorf("%w: the super user is not of the form USER:PASSWORD", ErrBadSpec) // omit the value, which may contain a password
 	}
 	if err := checkPorts(s.Ports, s.Size); err != nil {
 		return err

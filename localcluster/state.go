@@ -23,7 +23,8 @@ const replaceCluster hints.Hint = "give another name; `zooctl cluster down {name
 // stateFormat is the format version of cluster.json.
 const stateFormat = 1
 
-// state is the content of cluster.json.
+// clusterState holds a cluster's persistent settings. It is stored as cluster.json in the cluster's
+// directory.
 type state struct {
 	Format int    `json:"format"`
 	Name   string `json:"name"`
@@ -32,12 +33,12 @@ type state struct {
 	Dist   string `json:"dist,omitempty"`
 	Ports  []int  `json:"ports"` // client ports
 
-	Tick        time.Duration `json:"tick,omitempty"`         // 0 is the default
+	Tick        time.Duration `json:"tick,omitempty"`         // ZooKeeper's tickTime, or 0 for the default
 	SuperDigest string        `json:"super_digest,omitempty"` // USER:HASH of the super user
 	TLS         bool          `json:"tls,omitempty"`
 	SecurePorts []int         `json:"secure_ports,omitempty"` // for TLS clients
 	Attached    bool          `json:"attached,omitempty"`     // the cluster is removed when the process that started it exits
-	Listen      string        `json:"listen,omitempty"`       // "" is the loopback address
+	Listen      string        `json:"listen,omitempty"`       // bind address of the client ports, or "" for the loopback address
 	Seeded      bool          `json:"seeded,omitempty"`
 	SkipACL     bool          `json:"skip_acl,omitempty"`
 }
@@ -126,7 +127,7 @@ func (s *state) write(dir string) error {
 	return atomicfile.WriteNoFollow(stateFile(dir), append(b, '\n'))
 }
 
-// superDigest returns USER:HASH for USER:PASSWORD, or "" for none.
+// superDigest converts USER:PASSWORD to the digest identity USER:HASH. It returns "" for empty credentials.
 func superDigest(listeners string) string {
 	if listeners == "" {
 		return ""
@@ -182,7 +183,7 @@ func WithServer(addrs []string) (string, error) {
 	return "", nil
 }
 
-// clusterNames returns the clusters that have a directory.
+// clusterNames returns the names of this user's clusters by listing their directories.
 func clusterNames() ([]string, error) {
 	r, err := clustersDir()
 	if err != nil {

@@ -66,7 +66,7 @@ type supervisor struct {
 	wg             sync.WaitGroup // the goroutines that wait for processes
 	operationToken chan struct{}  // semaphore that serializes operations
 	ended          chan struct{}  // closed by the request that shuts the cluster down
-	awaitingSeed   atomic.Bool    // the cluster waits for its seed, and has no state on disk yet
+	awaitingSeed   atomic.Bool    // Spec.Seed has not finished, so cluster.json has not been written yet
 
 	mu     sync.Mutex
 	nodes  []*node
@@ -76,7 +76,7 @@ type supervisor struct {
 // node is one server and its state.
 type node struct {
 	nodeConfig
-	state         string // "running", or the reason why it is not
+	state         string // "running", "paused", "stopped", "killed", or "dead" after an unexpected exit
 	lastSelector  string // the selector that last matched this server; guarded by operationToken
 	proc          *process
 	reservedPorts []io.Closer // sockets that hold the server's ports while it is stopped
@@ -116,8 +116,8 @@ func supervisorMain() int {
 	})
 }
 
-// boot starts the servers and returns when they are ready. After a failure nothing runs, and a new cluster
-// leaves no files.
+// bootSupervisor locks the cluster directory, starts the servers and waits until they are ready. On failure
+// it stops the servers and, if the cluster is new, removes its files.
 func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err error) {
 	var lock *flock.Flock
 	if o.Dir == "" {
@@ -157,7 +157,8 @@ func boot(ctx context.Context, o supervisorInput) (_ *supervisor, _ *Status, err
 	return s, s.status(ctx), nil
 }
 
-// open prepares the locked directory.
+// initialize checks that this machine can run the cluster, opens the log files, and loads or creates the
+// servers' shared secret. The cluster directory must be locked.
 func (s *supervisor) open() (err error) {
 	if s.engine, err = engineOf(s.State.Engine); err != nil {
 		return err
@@ -213,13 +214,15 @@ func (s *supervisor) serve(ctx context.Context, ready func() error) int {
 			return s.finish(s.Temporary || s.awaitingSeed.Load())
 		case <-ticker.C:
 			if !isCurrentLock(s.lock, s.Dir) {
-				// The directory has been removed, so no client can reach this cluster.
+				// The directory and its control socket have been removed, so no command could stop this
+				// cluster.
 				return s.finish(false)
 			}
 		}
 	}
 }
 
+// finish shuts the cluster down and returns the supervisor's exit code.
 func (s *supervisor) finish(remove bool) int {
 	if err := s.shutdown(remove); err != nil {
 		return 1
@@ -316,7 +319,7 @@ func tail(file string, lines int) []string {
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err == nil && info.Size() > limit {
-		_, _ = f.Seek(-limit, io.SeekEnd) // fails for a short file, which is read from the start
+		_, _ = f.Seek(-limit, io.SeekEnd) // on failure, the file is read from the start
 	}
 	b, _ := io.ReadAll(io.LimitReader(f, limit)) // after an error, show the part that was read
 	all := strings.Split(strings.TrimRight(string(b), "\n"), "\n")

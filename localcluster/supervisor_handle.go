@@ -84,7 +84,8 @@ func startDetached(model *exec.Cmd) (cmd *exec.Cmd, stdin io.WriteCloser, stdout
 // detach lets the supervisor outlive this process.
 func (o *supervisorHandle) detach() { _ = o.stdin.Close() }
 
-// shutdown makes the supervisor remove its temporary cluster, and waits for the supervisor to exit.
+// shutdown closes the supervisor's stdin and waits for it to exit. The cluster must be temporary or still
+// being seeded, in which case the supervisor stops and removes it.
 func (o *supervisorHandle) shutdown(ctx context.Context) error {
 	_ = o.stdin.Close() // it may already be closed
 	select {

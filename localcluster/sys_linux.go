@@ -22,6 +22,7 @@ func isSuspended(pid int) bool {
 	return err == nil && info.Signo == int32(unix.SIGCHLD)
 }
 
+// socketUser returns the user ID of the process at the other end of the Unix socket fd.
 func socketUser(fd int) (int, error) {
 	cred, err := unix.GetsockoptUcred(fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
 	if err != nil {

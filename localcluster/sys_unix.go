@@ -42,9 +42,9 @@ func peerUID(c *net.UnixConn) (uid int, err error) {
 	return uid, err
 }
 
-// closeInherited closes the file descriptors that the caller's shell has left open: a long-lived supervisor
-// must not keep a pipe or an flock of the caller. Descriptors of this process are marked close-on-exec, which
-// distinguishes them.
+// closeInherited closes the file descriptors inherited from the caller's shell, so that a long-lived
+// supervisor does not hold the caller's pipes or file locks. Go opens all of its own descriptors with
+// close-on-exec, so a descriptor without that flag was inherited.
 func closeInherited() {
 	dir, err := os.Open("/dev/fd")
 	if err != nil {

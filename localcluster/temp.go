@@ -33,7 +33,7 @@ func newTemp(name string) (string, *flock.Flock, error) {
 			return "", nil, err
 		}
 		lock, err := lockDir(dir)
-		if errors.Is(err, errClusterLocked) { // another process has locked it to remove it
+		if errors.Is(err, errClusterLocked) { // removeAbandonedTempDirs in another process is deleting the directory
 			continue
 		}
 		if err == nil {

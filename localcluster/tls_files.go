@@ -27,7 +27,8 @@ const (
 	clientFile = "client.pem"
 )
 
-// certificateValidity is the validity of certificates, which outlasts any test cluster.
+// certificateValidity is the lifetime of the generated certificates. It is longer than any test cluster will
+// exist.
 const certificateValidity = 10 * 365 * 24 * time.Hour
 
 // tlsDir returns the directory of the TLS files.
@@ -46,7 +47,7 @@ func makeTLS(dir string, hosts []string) error {
 		return err
 	}
 	authority := &x509.Certificate{
-		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: a name
+		Subject: pkix.Name{CommonName: "zooctl cluster"}, // not advice: this is a certificate name rather than a suggested command
 		IsCA:    true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
 	}
 	caKey, ca, err := sign(authority, authority, nil)
@@ -78,7 +79,7 @@ func makeTLS(dir string, hosts []string) error {
 			return err
 		}
 	}
-	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // last, because its existence means that all files exist
+	return atomicfile.WriteNoFollow(filepath.Join(dir, caFile), ca) // written last, so that an interrupted call leaves no CA file and is redone
 }
 
 // hasCertificateFor reports whether the TLS files exist and the server certificate covers hosts[0], the

@@ -16,8 +16,8 @@ const closeToOthers hints.Hint = "`chmod {mode} {file}` fixes that"
 // ErrUntrusted means that another user could control a file or socket.
 var ErrUntrusted = errors.New("not trusted")
 
-// trusted reports whether this process may rely on files of a user: its own user, root, and, as root under
-// sudo, the user who called sudo.
+// isTrustedUser reports whether files and sockets owned by uid can be trusted. The trusted users are the
+// current user, root and, when running as root under sudo, the user who ran sudo.
 func trusted(uid int) bool {
 	me := os.Getuid()
 	return uid == me || uid == 0 || (me == 0 && strconv.Itoa(uid) == os.Getenv("SUDO_UID"))
@@ -30,6 +30,8 @@ func checkOwner(path string) error { return checkMode(path, 0o022, "go-w") }
 // checkSecret is checkOwner for a file that other users must not read either.
 func checkSecret(path string) error { return checkMode(path, 0o077, "600") }
 
+// checkMode returns ErrUntrusted if path has an untrusted owner or any of the forbidden permission bits.
+// chmod is the mode that the error suggests as a fix.
 func checkMode(path string, forbidden fs.FileMode, chmod string) error {
 	for _, stat := range []func(string) (fs.FileInfo, error){os.Lstat, os.Stat} { // os.Lstat checks a link, and os.Stat its target
 		info, err := stat(path)

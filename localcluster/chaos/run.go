@@ -80,11 +80,12 @@ func (r *Run) Stop() Report {
 	r.wg.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), finalPollTimeout)
 	defer cancel()
-	r.recordLeaders(ctx) // the last election may be the one that matters
+	r.recordLeaders(ctx) // catch an election that happened after the last poll
 	return r.report
 }
 
-// play runs one round. It returns an error if ctx is done.
+// runRound injects the faults of one round, reverts them, and waits for the rest period. It calls onInjected
+// after each fault. It returns an error if a step fails or ctx is done.
 func (r *Run) play(ctx context.Context, round Round, onInjected func()) error {
 	roles, err := r.awaitRoles(ctx)
 	if err != nil {
@@ -157,7 +158,7 @@ func rolesOf(status localcluster.Status) map[string]string {
 func (r *Run) recordLeaders(ctx context.Context) {
 	status, err := r.cluster.Status(ctx)
 	if err != nil {
-		return // play reports it
+		return // runRound also queries the status, and reports a persistent failure
 	}
 	for _, n := range status.Nodes {
 		if n.State == "paused" || n.State == "unreachable" {
@@ -171,7 +172,7 @@ func (r *Run) recordLeaders(ctx context.Context) {
 	}
 }
 
-// recordEvent records an event, and counts it unless count is nil.
+// recordEvent adds an event to the report and increments *count, unless count is nil.
 func (r *Run) recordEvent(text string, count *int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -30,7 +30,7 @@ const (
 // Fault is one step of a schedule.
 type Fault struct {
 	Kind    Kind
-	Servers []string      // selectors of package localcluster, or [Follower]
+	Servers []string      // the affected servers, as [localcluster.Selectors] or role names from [Follower]
 	OneWay  bool          // only the messages from these servers are lost
 	Lasts   time.Duration // time until the next step
 }
@@ -68,7 +68,7 @@ func Schedule(seed uint64, mix Mix) iter.Seq[Round] {
 	}
 }
 
-// MinSize is the size of the smallest ensemble that has a minority.
+// MinSize is the size of the smallest ensemble that can lose a server and keep its quorum.
 const MinSize = 3
 
 // Minority returns a mix that any correct client must survive: one fault at a time, affecting fewer than half

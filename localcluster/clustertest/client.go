@@ -66,8 +66,8 @@ func Until(t testing.TB, what string, ok func() bool) {
 	}
 }
 
-// Children returns the children of a znode after a sync. It returns none for a deleted znode, because servers
-// delete empty containers.
+// Children returns the children of a znode after a sync. A missing znode counts as having no children,
+// because the server may have deleted it as an empty container.
 func Children(t testing.TB, c *ops.Conn, path string) []string {
 	t.Helper()
 	names, err := c.FreshChildren(t.Context(), path)

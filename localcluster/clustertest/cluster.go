@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Engine returns the engine of the tests: ZOOCTL_TEST_ENGINE, by default "embedded".
+// Engine returns the server implementation that tests run against, "embedded" or "apache". It is read from
+// the environment variable ZOOCTL_TEST_ENGINE and defaults to "embedded".
 func Engine() string {
 	if e := os.Getenv("ZOOCTL_TEST_ENGINE"); e != "" {
 		return e
@@ -92,7 +93,7 @@ func borrowEnsemble(t testing.TB, n int) (servers string) {
 			continue
 		}
 		_, err := c.Remove(ctx, ops.Join("/", name), ops.RemoveOptions{Recursive: true})
-		if err != nil && !errors.Is(err, ops.ErrNoNode) { // servers delete empty containers
+		if err != nil && !errors.Is(err, ops.ErrNoNode) { // the server may already have deleted an empty container znode
 			t.Fatal(err)
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// specFromEnv returns the defaults of [New].
+// specFromEnv returns the default cluster settings for [New], read from the ZOOCTL_TEST_* environment
+// variables.
 func specFromEnv(t testing.TB) localcluster.Spec {
 	t.Helper()
 	s := spec(EnvInt(t, "ZOOCTL_TEST_SIZE", 1))

@@ -41,7 +41,7 @@ func Size(n int) Option { return func(s *localcluster.Spec) { s.Size = n } }
 // a short tick sessions expire within milliseconds.
 func Tick(d time.Duration) Option { return func(s *localcluster.Spec) { s.Tick = d } }
 
-// Super adds a super user, who bypasses every ACL, for clients that authenticate with the scheme digest.
+// Super adds a superuser, who bypasses every ACL. Clients log in as the superuser with digest authentication.
 func Super(user, password string) Option {
 	return func(s *localcluster.Spec) { s.Super = user + ":" + password }
 }
@@ -126,7 +126,7 @@ func (e *Ensemble) Resume(servers ...string) { e.t.Helper(); e.do(e.cluster.Resu
 // Pause suspends servers with SIGSTOP. Resume and Heal undo it.
 func (e *Ensemble) Pause(servers ...string) { e.t.Helper(); e.inject(e.cluster.Pause, servers) }
 
-// Isolate cuts the links of servers to all others. Clients still reach them.
+// Isolate cuts the given servers off from all other servers. Clients can still reach them.
 func (e *Ensemble) Isolate(servers ...string) {
 	e.t.Helper()
 	e.inject(func(ctx context.Context, servers []string) (localcluster.Status, error) {
@@ -148,7 +148,7 @@ func (e *Ensemble) Expire(sessionID int64) {
 	}, nil)
 }
 
-// Disconnect closes the connections of a session. The session continues.
+// Disconnect closes the connections of a session. The session remains valid, so its client can reconnect.
 func (e *Ensemble) Disconnect(sessionID int64) {
 	e.t.Helper()
 	e.do(func(ctx context.Context, _ []string) (localcluster.Status, error) {
@@ -169,6 +169,8 @@ func (e *Ensemble) inject(act func(context.Context, []string) (localcluster.Stat
 	e.do(act, servers)
 }
 
+// do runs a cluster operation on the given servers, or on all servers if servers is nil. It fails the test on
+// error.
 func (e *Ensemble) do(act func(context.Context, []string) (localcluster.Status, error), servers []string) {
 	e.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Patience)

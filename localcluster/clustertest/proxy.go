@@ -103,8 +103,9 @@ type Fault struct {
 
 // Fault adds a rule in the syntax of zooctl's proxy, such as "lose-reply create /jobs/* at 1". The rule is
 // active until [Fault.Remove] or the end of the test, and fails the test if it has not fired by then.
-// Cleanup functions cannot fire a rule that the test function added, and its delays and silences stop before
-// they run.
+//
+// A rule added by the test function does not affect cleanup functions. Their requests do not trigger it, and
+// any delay or silence fault that it started stops before they run.
 func (p *Proxy) Fault(rule string) *Fault {
 	p.t.Helper()
 	return p.add(rule, false)

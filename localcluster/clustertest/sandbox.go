@@ -7,8 +7,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Sandbox starts an embedded server and opens a session on it, for Example functions, which have no
-// testing.T. stop removes both. It panics if it fails. TestMain must call [Main].
+// Sandbox starts an embedded server and opens a session on it. It is meant for Example functions, which have
+// no testing.T, and it panics on failure. stop closes the session and removes the server. TestMain must call
+// [Main].
 func Sandbox() (conn *ops.Conn, stop func()) {
 	ctx := context.Background()
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})

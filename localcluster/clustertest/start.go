@@ -49,8 +49,8 @@ func Start(t testing.TB, n int) string {
 	return Embedded(t, n, func(*server.Config) {})
 }
 
-// Embedded is [Start] for tests of the embedded servers. configure changes the configuration of each server.
-// The servers skip fsync unless configure clears NoSync.
+// Embedded is like [Start], but always runs embedded servers, and calls configure to adjust each server's
+// configuration. The servers skip fsync unless configure clears NoSync.
 func Embedded(t testing.TB, n int, configure func(*server.Config)) string {
 	t.Helper()
 	secret := make([]byte, 32)

@@ -21,7 +21,8 @@ import (
 // DefaultAdminPath is the prefix of all paths of the AdminServer.
 const DefaultAdminPath = "/commands"
 
-// DefaultAdminInterval is Apache ZooKeeper's admin.rateLimiterIntervalInMS.
+// DefaultAdminInterval is the default minimum time between two snapshot commands, or two restore commands. It
+// is the default of Apache ZooKeeper's admin.rateLimiterIntervalInMS.
 const DefaultAdminInterval = 5 * time.Minute
 
 // Limits for a client of the AdminServer.
@@ -54,7 +55,8 @@ func (f logWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// serveWeb starts the HTTP servers that are configured. Each runs until stopWeb.
+// startHTTPServers starts the AdminServer and the metrics endpoint, if they are configured. They run until
+// stopHTTPServers is called.
 func (s *Server) serveWeb() {
 	add := func(l net.Listener, h http.Handler) {
 		if l == nil {
@@ -69,9 +71,9 @@ func (s *Server) serveWeb() {
 		})
 	}
 	if s.cfg.Admin != nil {
-		left, _ := dirfiles.Match(s.cfg.DataDir, snapshotPattern) // the next start tries again
+		left, _ := dirfiles.Match(s.cfg.DataDir, snapshotPattern) // on failure, the files are removed at the next start
 		for _, name := range left {
-			_ = os.Remove(name) // left by a server that was killed
+			_ = os.Remove(name) // a temporary snapshot file left by a server that was killed
 		}
 	}
 	add(s.cfg.Admin, &admin{s: s, snapshotLimiter: limiter{every: s.cfg.AdminInterval}, restoreLimiter: limiter{every: s.cfg.AdminInterval}})
@@ -106,7 +108,7 @@ func serveMetrics(registry *metrics.Registry, w http.ResponseWriter, r *http.Req
 	}
 }
 
-// response is the answer to a command.
+// adminResponse is the response to an AdminServer command.
 type response struct {
 	status int // HTTP status; 0 means 200
 	fields object
@@ -210,7 +212,7 @@ func (a *admin) write(w http.ResponseWriter, r *http.Request, res response) {
 	if res.status != 0 {
 		w.WriteHeader(res.status)
 	}
-	out := deadlineWriter{w, http.NewResponseController(w)} // an upload or the command may have used up the first deadline
+	out := deadlineWriter{w, http.NewResponseController(w)} // renews the write deadline, which may have passed during a slow upload or command
 	if res.stream == nil {
 		_, _ = out.Write(appendJSON(nil, res.fields, 0)) // the client may have disconnected
 		return

@@ -12,7 +12,7 @@ import (
 // command describes an AdminServer command.
 type command struct {
 	names   []string // primary name, followed by aliases
-	serving bool     // available only while the server is serving
+	serving bool     // fails unless the server is serving client requests
 	auth    bool     // requires all permissions on the root znode
 	get     func(*admin, *http.Request) response
 	post    func(*admin, http.ResponseWriter, *http.Request) response // set instead of get for POST commands
@@ -129,8 +129,8 @@ func (s *Server) adminEnvironment() object {
 	return o
 }
 
-// adminLastSnapshot returns the zxid of the last snapshot that this server has written since its start, and its
-// time in seconds.
+// adminLastSnapshot returns the zxid and Unix time of the last snapshot that this server has written since it
+// started.
 func (s *Server) adminLastSnapshot() object {
 	last := s.stats.lastSnap.Load()
 	if last == nil {

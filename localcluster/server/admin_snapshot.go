@@ -23,7 +23,7 @@ const snapshotPattern = "admin-snapshot-*.tmp"
 // maxRestoreSize limits the size of a restored snapshot in bytes. The snapshot becomes one entry of the log.
 const maxRestoreSize = 60 << 20
 
-// restoreTimeout limits the wait until a restored snapshot is applied.
+// restoreTimeout is how long the restore command waits for its snapshot to be applied.
 const restoreTimeout = 30 * time.Second
 
 // limiter is a rate limiter that allows one request per interval, as in Apache ZooKeeper.
@@ -43,10 +43,9 @@ func (l *limiter) allow(now time.Time) bool {
 	return true
 }
 
-// takeSnapshot writes the tree to a file and sends it. The format is that of this server's own snapshots, not
-// Apache ZooKeeper's, so that restore of this server or another embedded one can read it. The passwords of
-// sessions are left out: a client that may read every znode must not be able to take over the sessions of other
-// clients.
+// takeSnapshot implements the AdminServer's snapshot command. It writes the tree to a temporary file and
+// sends that file. The snapshot uses zooctl's own format, so only an embedded server can restore it. Session
+// passwords are omitted, because they would let the recipient take over other clients' sessions.
 func (a *admin) takeSnapshot(r *http.Request) response {
 	if a.s.cfg.NoSnapshot {
 		return response{status: http.StatusServiceUnavailable}
@@ -81,7 +80,7 @@ func (a *admin) takeSnapshot(r *http.Request) response {
 func writeTempSnapshot(dir string, write func(io.Writer) error) (*os.File, int64, error) {
 	f, err := os.CreateTemp(dir, snapshotPattern)
 	if err != nil {
-		_ = write(failingWriter{err}) // releases the snapshot
+		_ = write(failingWriter{err}) // write must be called even on failure, to release the in-memory snapshot
 		return nil, 0, err
 	}
 	// Unlink the file now, so that it cannot outlive the response or a crash. This fails on Windows, where
@@ -108,9 +107,9 @@ func (f failingWriter) Write([]byte) (int, error) { return 0, f.err }
 
 func closeAndRemove(f *os.File) error { return errors.Join(f.Close(), os.RemoveAll(f.Name())) }
 
-// restore replaces the tree on every server of the ensemble, because the snapshot goes through the log like a
-// write. (Apache ZooKeeper only changes the server that receives the command.) All connections are closed. A
-// client can continue a session that is in the snapshot, unless the session expires first.
+// restore implements the AdminServer's restore command. The uploaded snapshot is replicated like a write, so
+// it replaces the tree on every server. (Apache ZooKeeper changes only the server that receives the command.)
+// All client connections are closed. See [tree.Tree.Succeed] for which sessions can be resumed.
 func (a *admin) restore(w http.ResponseWriter, r *http.Request) response {
 	if a.s.cfg.NoRestore {
 		return response{status: http.StatusServiceUnavailable}

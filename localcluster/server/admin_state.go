@@ -38,7 +38,7 @@ func sizesOf(b sizeStats) object {
 	return object{{"last_buffer_size", last}, {"min_buffer_size", lo}, {"max_buffer_size", hi}}
 }
 
-// member returns a server of the ensemble, if this server knows it.
+// member returns the ensemble member with the given ID, and reports whether it exists.
 func (s *Server) member(id uint64) (Peer, bool) {
 	for _, p := range s.node.Members() {
 		if p.ID == id {
@@ -55,7 +55,7 @@ func (s *Server) adminLeader() object {
 	}
 	ip := ""
 	if p, ok := s.member(st.Leader); ok {
-		ip, _, _ = net.SplitHostPort(p.Addr) // "" without an address
+		ip, _, _ = net.SplitHostPort(p.Addr) // ip stays empty if the leader has no address
 	}
 	return object{{"is_leader", st.Leader == st.ID}, {"leader_id", st.Leader}, {"leader_ip", ip}}
 }
@@ -97,8 +97,8 @@ func (s *Server) adminObservers() object {
 	return object{{"synced_observers", len(all)}, {"observers", all}}
 }
 
-// adminZab returns the state of the server in the ensemble. Zab's phases between an election and the first
-// write do not exist here.
+// adminZabState implements the AdminServer's zabstate command. This server uses Raft instead of Zab and has
+// no discovery or synchronization phase, so a serving member always reports "broadcast".
 func (s *Server) adminZab() object {
 	st := s.status.Load()
 	p, ok := s.member(s.cfg.ID)
@@ -118,9 +118,10 @@ func (s *Server) adminZab() object {
 	}...)
 }
 
-// addressOf formats addr like Apache ZooKeeper, which allows several addresses per server.
+// multiAddressJSON returns the JSON object with which Apache ZooKeeper describes a server's addresses. Apache
+// ZooKeeper allows several addresses per server; here every list has one element.
 func addressOf(addr string) object {
-	host, port, _ := net.SplitHostPort(addr) // a member's address has both
+	host, port, _ := net.SplitHostPort(addr) // a member's address is always host:port
 	n, _ := strconv.Atoi(port)
 	return object{
 		{"empty", false}, {"all_addresses", list{addr}}, {"wildcard_addresses", list{net.JoinHostPort("0.0.0.0", port)}}, {"all_ports", list{n}},

@@ -11,13 +11,14 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// maxDirectFlushes is the most connections that the applying goroutine writes to itself after an entry.
-// Beyond that, the outboxes send in the background, so that a change with thousands of watchers does not
-// delay Raft heartbeats.
+// maxDirectFlushes limits how many client sockets the Raft loop writes to after applying a log entry. If more
+// connections have output, they all send it in the background, so that a change with thousands of watchers
+// does not delay Raft heartbeats.
 const maxDirectFlushes = 64
 
-// txnHeader is the size of a proposal's fixed header: session ID, connection nonce, sequence number,
-// operation, rules, and length of the identities. The identities and the body follow it.
+// txnHeaderSize is the size of the fixed header of an encoded [tree.Txn]: session ID, connection nonce,
+// sequence number, operation, [tree.Rules], and length of the client's identities. The identities and the
+// request body follow the header.
 const txnHeader = 8 + 8 + 4 + 4 + 1 + 2
 
 // maxIdentitiesSize limits the encoded identities of one connection, in bytes.
@@ -53,7 +54,7 @@ func decodeTxn(b []byte, t *tree.Txn) bool {
 	return true
 }
 
-// propose sends a transaction to the log. The leader adds the time.
+// propose asks the leader to append a transaction to the replicated log. The leader assigns the timestamp.
 func (s *Server) propose(t *tree.Txn) error { return s.node.Propose(encodeTxn(t)) }
 
 // machine adapts Server to [consensus.Machine].
@@ -96,7 +97,7 @@ func (m *machine) Apply(e consensus.Entry) {
 	}
 }
 
-// flush sends the replies and events of the applied entry.
+// flushDirtyConns sends the replies and watch events produced by the log entry that was just applied.
 func (s *Server) flush() {
 	direct := len(s.dirtyConns) <= maxDirectFlushes
 	for i, c := range s.dirtyConns {
@@ -115,7 +116,8 @@ func (s *Server) publish(txn *tree.Txn, res *tree.Result, now time.Time) {
 			if typ == wire.EventNodeChildrenChanged {
 				acl = ch.Parent
 			}
-			// Since 3.8.4 and 3.9.2, a client gets no events of znodes that it may not read.
+			// As in Apache ZooKeeper since 3.8.4 and 3.9.2, a watch event requires read permission on the
+			// znode.
 			if s.cfg.SkipACL || acl.Permits(wire.PermRead, *c.encodedIDs.Load()) {
 				c.event(typ, path, res.Zxid)
 				s.markDirty(c)
@@ -204,7 +206,7 @@ func (c *conn) answerQueuedReads(now time.Time) {
 	}
 }
 
-// answer appends the reply to a write.
+// replyToWrite appends the reply to write request r to the connection's send buffer.
 func (c *conn) answer(r request, res *tree.Result) {
 	h := wire.ReplyHeader{Xid: r.xid, Zxid: res.Zxid, Err: res.Code}
 	if res.Code != wire.CodeOK {
@@ -269,7 +271,8 @@ func (s *Server) snapshot(passwords bool) (write func(io.Writer) error, zxid int
 	}, zxid
 }
 
-// chunkWriter collects bytes under the lock and writes them after the lock is released.
+// chunkWriter buffers snapshot data while the tree lock is held, so that send can write it after the lock has
+// been released.
 type chunkWriter struct {
 	to  io.Writer
 	buf []byte
@@ -291,8 +294,8 @@ func (p *chunkWriter) send() {
 	p.buf = p.buf[:0]
 }
 
-// Restore replaces the tree. Clients have missed the events in between, so their connections are closed; they
-// reconnect and set their watches again.
+// Restore replaces the tree with a snapshot. No watch events fire for the changes that the snapshot skips
+// over, so all connections are closed. Clients catch up when they reconnect and set their watches again.
 func (m *machine) Restore(r io.Reader) error {
 	s := (*Server)(m)
 	t, err := tree.Load(r)

@@ -1,7 +1,7 @@
 package server
 
 import (
-	"crypto/sha1" //nolint:gosec // the scheme digest is defined by it
+	"crypto/sha1" //nolint:gosec // ZooKeeper's digest scheme requires SHA-1
 	"encoding/base64"
 	"net"
 	"slices"
@@ -20,7 +20,8 @@ const (
 	schemeSuper  = "super"
 )
 
-// rules returns the configuration flags that this server attaches to each client write.
+// rules returns the settings that affect how a write is applied. They are logged with each client write, so
+// that all servers get the same result even if their configurations differ.
 func (cfg *Config) rules() tree.Rules {
 	var r tree.Rules
 	for _, x := range []struct {
@@ -75,8 +76,9 @@ func (c *conn) addIdentities(more ...wire.Identity) bool {
 	return true
 }
 
-// auth adds an identity to the connection, or replies with AuthFailed and closes it. The reply may overtake
-// replies to earlier requests. The identity applies only to later requests.
+// handleAuth handles an auth request and reports whether to keep the connection open. It adds an identity to
+// the connection, or replies with AuthFailed. The reply may overtake replies to earlier requests. The
+// identity applies only to later requests.
 func (c *conn) auth(h wire.RequestHeader, d *wire.Decoder) bool {
 	var r wire.AuthRequest
 	r.Decode(d)
@@ -112,7 +114,7 @@ func (s *Server) digest(pair string) wire.Identities {
 // digestOf returns the digest ID (user:hash) for user:password.
 func digestOf(pair string) string {
 	user, _, _ := strings.Cut(pair, ":")
-	sum := sha1.Sum([]byte(pair)) //nolint:gosec // see above
+	sum := sha1.Sum([]byte(pair)) //nolint:gosec // the digest scheme requires SHA-1
 	return user + ":" + base64.StdEncoding.EncodeToString(sum[:])
 }
 

@@ -40,6 +40,7 @@ func (s *Server) moveClientPort(members []Peer, stat *wire.Stat) {
 	}
 }
 
+// listenAt moves the plaintext client listener to addr. On failure it keeps the old listener.
 func (s *Server) listenAt(addr string) {
 	old := s.clientListener()
 	if old == nil {

@@ -16,22 +16,22 @@ import (
 // Per-connection limits. They apply backpressure, so that a client that sends without reading uses a bounded
 // amount of memory.
 const (
-	maxUnsent = 4 << 20 // bytes of replies that the client has not read
-	flushAt   = 64 << 10
+	maxUnsent = 4 << 20  // bytes of replies that the client has not read
+	flushAt   = 64 << 10 // bytes of buffered replies that trigger a write to the socket
 	// handshakeTimeout limits the wait for the first frame.
 	handshakeTimeout = 10 * time.Second
 )
 
-// conn is one client connection. Its reader goroutine decodes requests and
-// answers reads; writes, and reads after writes, are answered by the goroutine
-// that applies entries.
+// conn is one client connection. Two goroutines produce its replies. The reader goroutine (see serve) decodes
+// requests, answers reads and proposes writes. The applying goroutine, which applies committed log entries
+// for the whole server, answers writes and any reads that are queued behind them.
 type conn struct {
 	s     *Server
 	nonce uint64 // connection ID, unique in the ensemble; identifies a session's owner
 	nc    net.Conn
 	out   *outbox
 
-	active         atomic.Bool   // the client has sent something since the last activity report; see sweep
+	active         atomic.Bool   // the client has sent something since its session was last reported to the leader; see sweepSessions
 	reconfigTerm   atomic.Uint64 // term in which the pending reconfig was proposed, or 0 if there is none
 	readOnly       atomic.Bool   // a read-only session; see isReadOnly
 	sid            atomic.Int64
@@ -39,7 +39,7 @@ type conn struct {
 	timeout        atomic.Int32 // session timeout in milliseconds
 	since          time.Time
 
-	lastReply   reply     // owned by the reader goroutine, or by the applying goroutine while queue is not empty
+	lastReply   reply     // for statistics; owned by the reader goroutine, or by the applying goroutine while queue is not empty
 	directStats connStats // requests answered by the reader goroutine; guarded by out.mu
 
 	encodedIDs atomic.Pointer[[]byte] // encoded identities; written only by the reader goroutine
@@ -94,7 +94,7 @@ func (c *conn) serve() {
 	if !c.s.awaitLeader() {
 		if !c.s.isReadOnly() {
 			c.s.stats.notServing.Add(1)
-			return // a client tries the next server
+			return // closing the connection makes the client try another server
 		}
 		greet = c.handshakeReadOnly
 	}
@@ -128,8 +128,8 @@ func hasBufferedFrame(br *bufio.Reader) bool {
 	return err == nil && int64(br.Buffered()) >= 4+int64(binary.BigEndian.Uint32(head))
 }
 
-// handshake opens or resumes a session and waits for it. The reply is sent when this server has applied the
-// session.
+// handshake handles the connect request in frame, which creates or resumes a session. It waits until this
+// server has applied the session's log entry, and reports whether the session is open.
 func (c *conn) handshake(frame []byte) bool {
 	var req wire.ConnectRequest
 	d := wire.NewDecoder(frame)
@@ -142,7 +142,8 @@ func (c *conn) handshake(frame []byte) bool {
 	c.s.mu.RLock()
 	last := c.s.tree.LastZxid()
 	c.s.mu.RUnlock()
-	// A client that has seen more than this server has applied gets no reply, and tries the next server.
+	// This server lags behind the state that the client has already seen. Close the connection without a
+	// reply, so that the client tries another server instead of reading older data.
 	if req.LastZxidSeen > last {
 		return false
 	}
@@ -209,7 +210,7 @@ func (c *conn) submit(h wire.RequestHeader, body []byte, now time.Time) bool {
 	return err == nil
 }
 
-// flush sends the proposals and replies of the reader goroutine.
+// flush sends the buffered proposals to the leader and the buffered replies to the client.
 func (c *conn) flush() {
 	if c.proposed {
 		c.proposed = false

@@ -57,8 +57,8 @@ const (
 // traceMaskTimeout limits the wait for the eight bytes after stmk.
 const traceMaskTimeout = time.Second
 
-// fourLetterWord returns the word with which a connection starts, if any. Any other four bytes are the
-// length of a frame.
+// fourLetterWord reports whether head, the first four bytes of a connection, is a known four-letter word, and
+// returns the word. Otherwise head is the length prefix of a connect request.
 func fourLetterWord(head []byte) (string, bool) {
 	w := string(head)
 	if w == telnetClose {
@@ -102,11 +102,11 @@ func (s *Server) answerWord(c *conn, w string, br *bufio.Reader) {
 	c.out.closeAfterLast()
 }
 
-// setTrace stores a trace mask and answers with it. The mask has no effect on this server. Without a mask there is
-// no answer.
+// setTraceMask implements stmk. It stores the trace mask and echoes it, but the mask has no effect on this
+// server. If the client sends no mask, the reply is empty.
 func (s *Server) setTrace(c *conn, b *strings.Builder, br *bufio.Reader) {
 	_ = c.nc.SetReadDeadline(time.Now().Add(traceMaskTimeout))
-	var all [12]byte // the word has not been read yet
+	var all [12]byte // the unread word "stmk" (4 bytes), then the mask (8 bytes)
 	if _, err := io.ReadFull(br, all[:]); err != nil {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/watch"
 )
 
-// javaDate is the format of a date in Java.
+// javaDateLayout is the time layout of Java's Date.toString.
 const javaDate = "Mon Jan 02 15:04:05 MST 2006"
 
 // connectionTick is the granularity with which Apache ZooKeeper expires connections.
@@ -25,8 +25,8 @@ func roundUp(t time.Time, step time.Duration) time.Time {
 	return t.Truncate(step).Add(step)
 }
 
-// expiries returns the sessions by the time at which they expire, rounded up to a tick. Only the leader has
-// these times; other servers return none.
+// sessionsByExpiry returns session IDs grouped by expiry time, in Unix milliseconds rounded up to a tick.
+// Only the leader tracks expiry, so the map is empty on other servers.
 func (s *Server) expiries() map[int64][]int64 {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()
@@ -63,7 +63,8 @@ func (s *Server) dump(b *strings.Builder, _ *conn) {
 	s.dumpConnections(b)
 }
 
-// dumpSessions lists the sessions, on the leader with the time at which they expire.
+// dumpSessions writes the session section of dump. The leader groups sessions by expiry time, and other
+// servers list each session with its timeout.
 func (s *Server) dumpSessions(b *strings.Builder) {
 	if st := s.status.Load(); st.Leader == st.ID {
 		sets := s.expiries()
@@ -92,8 +93,9 @@ func (s *Server) dumpSessions(b *strings.Builder) {
 	}
 }
 
-// dumpConnections lists the connections by the time at which the server closes them if it receives nothing:
-// the session timeout after the last reply, or the limit for the first request.
+// dumpConnections writes the connection section of dump, grouped by the time at which an idle connection
+// expires. That is one session timeout after the last reply or, for a connection without a session,
+// handshakeTimeout after it was accepted.
 func (s *Server) dumpConnections(b *strings.Builder) {
 	sets := make(map[int64][]*conn)
 	cs := s.oldestFirst()
@@ -142,7 +144,7 @@ func (s *Server) watchesBySession() map[int64][]string {
 	return all
 }
 
-// watchSummary counts the connections that watch, the paths and the watches.
+// watchSummary returns the numbers of connections with data watches, of watched paths, and of data watches.
 func (s *Server) watchSummary() (conns, paths, watches int) {
 	byPath := s.watchesByPath()
 	ids := make(map[int64]struct{})

@@ -24,8 +24,8 @@ import (
 // implements. Clients read it from srvr and envi.
 const protocolVersion = "3.9.0"
 
-// version is the version in srvr, stat, mntr and envi. Clients parse it; some accept only letters, digits, dots
-// and dashes.
+// version returns the version string for srvr, stat, mntr and envi. Plus signs are replaced, because some
+// clients accept only letters, digits, dots and dashes in the version number.
 func (s *Server) version() string {
 	layout := "2006-01-02 15:04 UTC"
 	if s.cfg.OldDates {
@@ -50,7 +50,7 @@ func buildTime() time.Time {
 			return st.ModTime()
 		}
 	}
-	return time.Unix(0, 0) // the file was deleted
+	return time.Unix(0, 0) // the executable cannot be found
 }
 
 // mode returns the server's role as srvr reports it.
@@ -96,12 +96,13 @@ func (s *Server) writeSrvrStats(b *strings.Builder) {
 	}
 }
 
-// formatAverage is d in milliseconds as Apache ZooKeeper writes an average: at most four
-// digits after the point, and at least one.
+// formatAverage formats d in milliseconds with one to four decimal places, as Apache ZooKeeper formats
+// averages.
 func formatAverage(d time.Duration) string {
 	return formatDouble(float64(d) / float64(time.Millisecond))
 }
 
+// formatDouble formats v with one to four decimal places.
 func formatDouble(v float64) string {
 	text := strconv.FormatFloat(math.Round(v*10_000)/10_000, 'f', -1, 64)
 	if !strings.Contains(text, ".") {
@@ -165,7 +166,7 @@ func (x *connStats) lastZxid() int64 {
 	return x.zxid
 }
 
-// lastOp returns the abbreviation of Apache ZooKeeper for the last operation.
+// lastOp returns Apache ZooKeeper's abbreviation for the connection's last operation.
 func (x *connStats) lastOp() string {
 	if x.count == 0 {
 		return "NA"
@@ -221,12 +222,12 @@ func (x *connStats) lastOp() string {
 	return "NA"
 }
 
-// portOf returns the port of a listener, or -1 for none.
+// portOf returns the port of l, or -1 if l is nil.
 func portOf(l net.Listener) int {
 	if l == nil {
 		return -1
 	}
-	_, port, _ := net.SplitHostPort(l.Addr().String()) // an address has a port, which is a number
+	_, port, _ := net.SplitHostPort(l.Addr().String()) // a TCP listener's address is always host:port
 	n, _ := strconv.Atoi(port)
 	return n
 }
@@ -271,8 +272,8 @@ func (s *Server) config() []byte {
 	return nil
 }
 
-// dirSize returns the size of all files below dir. It ignores files that it cannot read, since they were deleted
-// in between.
+// dirSize returns the total size of the files under dir. It ignores errors, because the server may delete old
+// logs and snapshots during the walk.
 func dirSize(dir string) int64 {
 	size := int64(0)
 	_ = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
@@ -297,7 +298,7 @@ type pair struct{ key, value string }
 // absent is Apache ZooKeeper's placeholder for a missing value.
 const absent = "<NA>"
 
-// environment returns the lines of envi. Properties that only a Java virtual machine has are absent.
+// environment returns the properties that envi reports. Properties specific to the JVM have the value "<NA>".
 func (s *Server) environment() []pair {
 	host, _ := os.Hostname() // "" if unknown
 	home, _ := os.UserHomeDir()

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Garbage collection deletes znodes in batches with pauses in between, so that it does not hold up other
-// writes.
+// Empty container znodes and expired TTL znodes are deleted in batches with pauses in between, so that the
+// deletions do not hold up client writes.
 const (
 	collectBatch = 1000
 	collectPause = 100 * time.Millisecond
@@ -45,7 +45,7 @@ func (s *Server) collect(ctx context.Context) {
 	}
 }
 
-// collectRound proposes to delete all znodes that are due now.
+// collectGarbage proposes deleting all empty container znodes and expired TTL znodes.
 func (s *Server) collectRound(ctx context.Context) {
 	for batch := range slices.Chunk(s.collectable(time.Now()), collectBatch) {
 		for _, body := range batch {
@@ -63,7 +63,8 @@ func (s *Server) collectRound(ctx context.Context) {
 	}
 }
 
-// collectable returns the transactions that delete the empty containers and the expired znodes.
+// gcTxnBodies returns the body of a deleteContainer transaction for each empty container and expired TTL
+// znode.
 func (s *Server) collectable(now time.Time) [][]byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -74,7 +75,8 @@ func (s *Server) collectable(now time.Time) [][]byte {
 	return bodies
 }
 
-// warnQuota logs an exceeded quota, at most once per quotaWarningInterval. The applying goroutine calls it.
+// warnQuota logs an exceeded quota, at most once per quotaWarningInterval. Only the goroutine that applies
+// log entries may call it.
 func (s *Server) warnQuota(what string, now time.Time) {
 	if now.Sub(s.lastQuotaWarning) >= quotaWarningInterval {
 		s.lastQuotaWarning = now

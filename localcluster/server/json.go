@@ -47,7 +47,7 @@ func appendScalar(b []byte, v any) []byte {
 	enc := json.NewEncoder(&w)
 	enc.SetEscapeHTML(false)
 	if enc.Encode(v) != nil {
-		return append(b, "null"...) // every value here can be encoded
+		return append(b, "null"...) // not reached: all callers pass encodable values
 	}
 	return append(b, strings.TrimSuffix(w.String(), "\n")...)
 }

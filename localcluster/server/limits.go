@@ -16,7 +16,7 @@ type limits struct {
 	waiting atomic.Int64 // requests queued on all connections
 
 	perAddr map[netip.Addr]int // connections per client address; guarded by connsMu
-	warned  time.Time          // when a rejected connection was last logged; owned by the accepting goroutine
+	warned  time.Time          // when a rejected connection was last logged
 }
 
 // warnEvery is the minimum interval between two log lines about refused connections.
@@ -41,7 +41,8 @@ func (s *Server) refusalReason(addr netip.Addr) string {
 	return ""
 }
 
-// reject closes a connection beyond the limit. Like Apache ZooKeeper it sends nothing, so the client gets a reset.
+// rejectConn closes a connection that would exceed a connection limit. As with Apache ZooKeeper, the client
+// receives a TCP reset and no reply.
 func (s *Server) reject(nc net.Conn, why string) {
 	s.stats.rejected.Add(1)
 	if now := time.Now(); now.Sub(s.limits.warned) >= warnEvery {
@@ -54,7 +55,8 @@ func (s *Server) reject(nc net.Conn, why string) {
 	_ = nc.Close()
 }
 
-// overRequestLimit reports whether a connection with pending requests must wait before it adds another.
+// overRequestLimit reports whether the server has reached Config.MaxOutstanding. Connections that already
+// have pending requests must then wait before adding more.
 func (s *Server) overRequestLimit() bool {
 	return s.limits.waiting.Load() >= int64(s.cfg.MaxOutstanding)
 }

@@ -21,7 +21,7 @@ type outbox struct {
 	buf           []byte    // data queued behind the write in progress
 	sending       int       // bytes that flush or drain is sending
 	busy          bool      // flush or drain is running
-	spare         []byte
+	spare         []byte    // empty buffer that replaces buf during the next write
 	closed        bool
 	closeWhenSent bool           // close once everything is sent
 	wg            sync.WaitGroup // the drain goroutine

@@ -16,7 +16,8 @@ const (
 	maxBacklog = 64 << 20
 )
 
-// request is a pending request: a write that was proposed, or a read that follows one.
+// pendingRequest is an unanswered request in a connection's queue. It is either a write that is waiting to be
+// committed, or a read that arrived after such a write and must be answered in order.
 type request struct {
 	xid        int32
 	op         wire.Op
@@ -25,7 +26,7 @@ type request struct {
 	size       int    // bytes charged against maxQueuedBytes
 	at         time.Time
 
-	reconfigApplied bool // a reconfig that has been applied, and so survives a new leader
+	reconfigApplied bool // the request is a reconfig whose log entry has been applied, so a leader change cannot lose it
 }
 
 // push adds a write to the queue, waiting for room if necessary. It returns false if the connection closes.
@@ -63,9 +64,12 @@ func (c *conn) put(r request) {
 	c.s.limits.waiting.Add(1)
 }
 
-// queueBehindWrite queues a read if a write is pending. Otherwise the read can be answered immediately,
-// because only this goroutine adds to the queue. The final check and the append happen under one lock: if the
-// write completed in between, the read would be stuck at the head of the queue.
+// queueBehindWrite queues a read if the connection has a pending write, and reports whether it did so.
+// Otherwise the caller can answer the read immediately, because only the calling reader goroutine adds to the
+// queue.
+//
+// c.mu is held from the final check until the read is queued. If the write could complete in between, the
+// read would be left at the head of the queue and never be answered.
 func (c *conn) queueBehindWrite(h wire.RequestHeader, body []byte, now time.Time) (waits, closed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -129,7 +133,8 @@ func (c *conn) awaitRoom(size int) bool {
 	return !c.closed
 }
 
-// full reports whether a request of that size has to wait. The caller holds c.mu.
+// isQueueFull reports whether a request of size bytes must wait because of a per-connection or server-wide
+// limit. The caller holds c.mu.
 func (c *conn) full(size int) bool {
 	return len(c.queue) >= maxQueued || c.queued+size > maxQueuedBytes || c.s.overRequestLimit()
 }
@@ -148,7 +153,7 @@ func (c *conn) pop() request {
 	return r
 }
 
-// hasPendingWrite reports whether the client waits for the reply to a write.
+// hasPendingWrite reports whether the client is waiting for a write that has not been applied yet.
 func (c *conn) hasPendingWrite() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -64,14 +64,15 @@ func (s *Server) header(xid int32, code wire.Code) wire.ReplyHeader {
 	return wire.ReplyHeader{Xid: xid, Zxid: s.tree.LastZxid(), Err: code}
 }
 
-// answer appends a successful reply. body encodes the part after the header; nil for none.
+// replyOK queues a successful reply to a read and returns CodeOK. body appends the reply body to a buffer,
+// and is nil if the reply has no body.
 func (s *Server) answer(a readRequest, body func([]byte) []byte) wire.Code {
 	a.c.reply(s.header(a.h.Xid, wire.CodeOK), body)
 	return wire.CodeOK
 }
 
-// find returns a znode if it exists and the client may read it. As in Apache ZooKeeper, reads accept the empty
-// path for the root.
+// findZnode returns the znode at path if it exists and the client has one of the permissions in perm. As in
+// Apache ZooKeeper, an empty path means the root.
 func (s *Server) find(a readRequest, path string, perm wire.Perm) (*tree.Node, wire.Code) {
 	n := s.tree.Node(cmp.Or(path, "/"))
 	switch {
@@ -107,7 +108,8 @@ func (s *Server) watchedZnode(a readRequest, d *wire.Decoder, kind watch.Kind) (
 	return s.findAndWatch(a, &r, kind)
 }
 
-// findAndWatch returns the znode of a request and sets the requested watch, unless the znode is missing.
+// findAndWatch returns the znode that r refers to, and sets a watch if r requests one. No watch is set if the
+// znode is missing or the client may not read it.
 func (s *Server) findAndWatch(a readRequest, r *wire.PathWatchRequest, kind watch.Kind) (*tree.Node, wire.Code) {
 	n, code := s.find(a, r.Path, wire.PermRead)
 	if code == wire.CodeOK && r.Watch {

@@ -63,12 +63,13 @@ func (s *Server) addPersistentWatch(path string, mode wire.AddWatchMode, c *conn
 	s.watches.Add(watch.Child, watch.Persistent, path, c)
 }
 
-// addWatch neither checks whether the znode exists nor whether the client may read it.
+// addWatch adds a persistent or recursive watch. The znode need not exist, and read permission is checked
+// only when an event fires.
 func (s *Server) addWatch(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.AddWatchRequest
 	r.Decode(d)
 	if d.Err() != nil || (r.Mode != wire.WatchPersistent && r.Mode != wire.WatchRecursive) {
-		return wire.CodeMarshallingError // as Apache ZooKeeper answers an unknown mode
+		return wire.CodeMarshallingError // Apache ZooKeeper also returns this code for an unknown mode
 	}
 	s.addPersistentWatch(r.Path, r.Mode, a.c)
 	var reply wire.ErrorResponse

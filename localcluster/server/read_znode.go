@@ -10,7 +10,8 @@ import (
 
 func (s *Server) ping(a readRequest, _ *wire.Decoder) wire.Code { return s.answer(a, nil) }
 
-// exists also sets its watch on a missing znode, unlike getData and getChildren.
+// exists replies with a znode's Stat. Unlike getData and getChildren, it sets the requested watch even if the
+// znode is missing.
 func (s *Server) exists(a readRequest, d *wire.Decoder) wire.Code {
 	var r wire.PathWatchRequest
 	r.Decode(d)

@@ -14,7 +14,8 @@ const readOnlyDelay = 2 * time.Second
 // modeReadOnly is the role of a read-only server in four-letter words.
 const modeReadOnly = "read-only"
 
-// recordLeaderless updates leaderlessSince. It is never called concurrently.
+// recordLeaderless records when the server gave up waiting for a leader, which starts the countdown to
+// read-only mode. It is never called concurrently.
 func (s *Server) recordLeaderless(st *consensus.Status, now time.Time) {
 	switch {
 	case st.Leader != 0:
@@ -24,8 +25,8 @@ func (s *Server) recordLeaderless(st *consensus.Status, now time.Time) {
 	}
 }
 
-// isReadOnly reports whether the server is read-only: it has had no leader for readOnlyDelay, and the configuration
-// permits it.
+// isReadOnly reports whether the server is in read-only mode. The mode must be enabled, and the server must
+// have had no leader for readOnlyDelay or one tick, whichever is longer.
 func (s *Server) isReadOnly() bool {
 	since := s.leaderlessSince.Load()
 	return s.cfg.ReadOnly && since != 0 && time.Since(time.Unix(0, since)) >= max(readOnlyDelay, s.cfg.TickTime)

@@ -51,7 +51,8 @@ func (s *Server) closeLostReconfigs(term uint64) {
 	}
 }
 
-// Members handles a new membership.
+// Members records a new Raft membership in the tree. If that completes a reconfig, it fires the watches on
+// /zookeeper/config and replies to the waiting client. It implements [consensus.Machine].
 func (m *machine) Members(e consensus.Entry, members []Peer) {
 	s := (*Server)(m)
 	all := make([]tree.Member, len(members))
@@ -119,7 +120,8 @@ func (m *machine) Unreachable([]Peer) {
 	}
 }
 
-// answerReconfig answers the connection that waits for the reconfig. The caller holds the lock of the tree.
+// answerReconfig replies to the client that requested a reconfig, if the reconfig has now finished and the
+// client is connected to this server. The caller holds the tree lock.
 func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) {
 	if txn.Op != wire.OpReconfig {
 		return
@@ -141,6 +143,8 @@ func (s *Server) answerReconfig(txn *tree.Txn, res *tree.Result, now time.Time) 
 	s.markDirty(c)
 }
 
+// isStandalone reports whether the server is in ZooKeeper's standalone mode, as opposed to being an ensemble
+// member.
 func (s *Server) isStandalone() bool {
 	return !s.cfg.Join && !s.cfg.Alone && len(s.node.Members()) <= 1
 }

@@ -6,10 +6,12 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// noZxid is the zxid in the header of an event that no transaction has caused.
+// noZxid is the zxid in the header of a watch event whose transaction is unknown, such as an event that the
+// client missed while it was disconnected.
 const noZxid = -1
 
-// event appends a notification to the outbox. Since 3.9, its header has the zxid of the change.
+// queueEvent appends a watch event to the connection's send buffer. As in Apache ZooKeeper 3.9, the header
+// carries the zxid of the change.
 func (c *conn) event(typ wire.EventType, path string, zxid int64) {
 	b := c.out.lock()
 	start := len(b)
@@ -21,7 +23,8 @@ func (c *conn) event(typ wire.EventType, path string, zxid int64) {
 	c.countSent()
 }
 
-// reply appends a reply to the outbox. body encodes the part after the header; nil for none.
+// reply appends a reply to the connection's send buffer. body appends the reply body to a buffer, and is nil
+// if the reply has no body.
 func (c *conn) reply(h wire.ReplyHeader, body func([]byte) []byte) {
 	b := c.out.lock()
 	start := len(b)

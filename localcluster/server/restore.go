@@ -15,10 +15,10 @@ var (
 	errRestoreDropped = errors.New("an election dropped the snapshot, and nothing was restored")
 )
 
-// pendingRestore is a proposed snapshot that this server has not applied yet.
+// pendingRestore tracks an AdminServer restore command whose snapshot has been proposed but not yet applied.
 type pendingRestore struct {
 	term    uint64              // last term in which the proposal can be logged, or 0 until it is sent; guarded by connsMu
-	outcome chan restoreOutcome // holds the first outcome
+	outcome chan restoreOutcome // buffered; only the first outcome is kept
 }
 
 type restoreOutcome struct {
@@ -73,8 +73,9 @@ func (s *Server) restoreOnce(ctx context.Context, body []byte) (int64, error) {
 	}
 }
 
-// dropRestores fails pending restores proposed before term with errRestoreDropped. It is called when the
-// first entry of that term is applied.
+// failLostRestores fails the pending restores that were proposed before term with errRestoreDropped. It is
+// called when the first entry of that term is applied, after which no proposal from an earlier term can be
+// applied.
 func (s *Server) dropRestores(term uint64) {
 	s.connsMu.Lock()
 	defer s.connsMu.Unlock()

@@ -80,7 +80,8 @@ func (s *Server) leaderGauges() []metrics.Sample {
 	return all
 }
 
-// quotaGauges returns four metrics for each namespace with a quota.
+// quotaGauges returns the limit and usage, in znodes and in bytes, for each namespace (top-level znode) with
+// a quota.
 func (s *Server) quotaGauges() []metrics.Sample {
 	s.mu.RLock()
 	uses := s.tree.QuotaUses()
@@ -135,8 +136,7 @@ type keyValue struct {
 	value any
 }
 
-// monitor returns the lines of mntr. A summary has several lines, with the average as a fraction and the rest in
-// whole milliseconds.
+// monitorFields returns the keys and values for mntr and for the AdminServer's monitor command.
 func (s *Server) monitor() []keyValue {
 	st := s.status.Load()
 	mode := s.mode(st)
@@ -160,7 +160,7 @@ func (s *Server) monitor() []keyValue {
 	return all
 }
 
-// peerState returns the peer state of Apache ZooKeeper for a role.
+// peerState returns the value of Apache ZooKeeper's peer_state metric for a server mode.
 func peerState(mode string) string {
 	switch mode {
 	case "leader":
@@ -171,7 +171,8 @@ func peerState(mode string) string {
 	return "following - broadcast"
 }
 
-// summaryLines returns the lines of a summary.
+// summaryLines expands a duration summary into its mntr fields: average, minimum, maximum, count, sum and,
+// for a detailed summary, percentiles. Durations are in milliseconds, and only the average has a fraction.
 func summaryLines(m metrics.Sample) []keyValue {
 	d := m.Digest
 	all := []keyValue{
@@ -185,7 +186,7 @@ func summaryLines(m metrics.Sample) []keyValue {
 		name string
 		at   float64
 	}{{"p50_", 0.5}, {"p95_", 0.95}, {"p99_", 0.99}, {"p999_", 0.999}} {
-		v, _ := d.Quantile(q.at) // 0 without values, as in Apache ZooKeeper
+		v, _ := d.Quantile(q.at) // 0 if there are no observations, as in Apache ZooKeeper
 		all = append(all, keyValue{q.name + m.Name, v.Milliseconds()})
 	}
 	return all

@@ -22,7 +22,8 @@ const (
 
 var errSASL = errors.New("SASL: not authenticated")
 
-// saslExchange is the state of an authentication. The reader goroutine owns it.
+// saslExchange is the state of a connection's SASL authentication. Only the goroutine that reads from the
+// connection uses it.
 type saslExchange struct {
 	nonce string // challenge nonce; "" until the challenge is sent
 	done  bool
@@ -69,7 +70,8 @@ func (cfg *Config) saslIdentities(user string) wire.Identities {
 	return ids
 }
 
-// step takes a token and returns the next one, and the user when the authentication is complete.
+// step processes a token from the client and returns the server's reply token. users maps user names to
+// passwords. user is empty until authentication has succeeded.
 func (x *saslExchange) step(token []byte, users map[string]string) (next []byte, user string, err error) {
 	switch {
 	case x.done || len(token) > maxToken:

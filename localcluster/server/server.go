@@ -34,8 +34,8 @@ type StoredMembers = consensus.StoredMembers
 // configuration.
 const DefaultTickTime = 2 * time.Second
 
-// MaxID is the largest server id. It is the top byte of the session ids that the server assigns, and 255 in
-// that byte marks znodes with a TTL.
+// MaxID is the largest server ID. The server ID is the top byte of every session ID that the server assigns,
+// and ZooKeeper reserves a top byte of 255 in ephemeralOwner to mark TTL znodes.
 const MaxID = 254
 
 // Config describes one server. The caller opens the listeners, and so knows their addresses before the server
@@ -51,7 +51,7 @@ type Config struct {
 	ReadOnly bool          // readonlymode.enabled: without a quorum, the server answers reads of clients that accept read-only mode
 	DataDir  string        // used by this server only; created if missing
 	Client   net.Listener  // plaintext client port; may be nil if Secure is set
-	Peer     net.Listener  // nil for a single server
+	Peer     net.Listener  // listener for connections from other servers; may be nil for a single server
 	Secret   []byte        // shared by all servers; peers authenticate with it
 	TickTime time.Duration // the unit of timeouts; 0 is DefaultTickTime
 	PeerTick time.Duration // Raft tick; an election starts after 25 to 50 ticks without a leader; default 20ms
@@ -85,7 +85,7 @@ type Config struct {
 	Admin, Metrics net.Listener
 	AdminPath      string        // prefix of the AdminServer's paths; "" is DefaultAdminPath
 	AdminInterval  time.Duration // minimum time between snapshots, and between restores; 0 means DefaultAdminInterval, negative means no limit
-	NoSnapshot     bool          // admin.snapshotLimiter.enabled=false
+	NoSnapshot     bool          // admin.snapshot.enabled=false
 	NoRestore      bool          // admin.restore.enabled=false
 	Initial        string        // text of the configuration file, shown by initial_configuration; "" for none
 
@@ -107,7 +107,7 @@ type Server struct {
 	started time.Time
 	stats   stats
 
-	refusals socket.Refusals
+	refusals socket.Refusals // logs failed TLS and SASL handshakes
 
 	mu      sync.RWMutex // the tree lock; see the package comment
 	tree    *tree.Tree
@@ -117,18 +117,18 @@ type Server struct {
 
 	connsMu       sync.Mutex
 	conns         map[uint64]*conn
-	client        net.Listener // a reconfig may replace it
+	client        net.Listener // plaintext client listener; a reconfig may replace it
 	stopped       bool
 	statusChanged chan struct{} // closed when the status changes
 	limits        limits
 
 	restoring map[uint64]*pendingRestore // pending restore requests, by nonce
 
-	clockMu sync.Mutex // guards leading and the session clock, which runs only on the leader
+	clockMu sync.Mutex // guards isLeader and sessionClock, which tracks session expiry only on the leader
 	clock   *session.Clock
 	leading bool
 
-	sweepSoon chan struct{} // wakes sweep
+	sweepSoon chan struct{} // wakes sweepSessions
 
 	status          atomic.Pointer[consensus.Status]
 	leaderlessSince atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
@@ -137,10 +137,10 @@ type Server struct {
 
 	web []*http.Server // AdminServer and metrics
 
-	target           []Peer  // target membership; owned by the applying goroutine
-	dirtyConns       []*conn // connections to flush; owned by the applying goroutine
+	target           []Peer  // the membership that the last reconfig requested; owned by the goroutine that applies log entries
+	dirtyConns       []*conn // connections with unsent output from the current log entry; owned by the same goroutine
 	lastQuotaWarning time.Time
-	result           tree.Result
+	result           tree.Result // reused for every transaction
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -208,7 +208,7 @@ func Start(cfg Config) (*Server, error) {
 	s.node = node
 	s.stats.init.Observe(time.Since(s.started))
 	s.wg.Go(func() { s.sweep(ctx) })   // runs until ctx is done
-	s.wg.Go(func() { s.collect(ctx) }) // likewise
+	s.wg.Go(func() { s.collect(ctx) }) // runs until ctx is done
 	for _, l := range cfg.listeners() {
 		s.wg.Go(func() { s.accept(l) }) // runs until l is closed
 	}
@@ -290,7 +290,7 @@ func (s *Server) Stop() error {
 		_ = l.Close() // stops the accept loop
 	}
 	if s.cfg.Secure != nil {
-		_ = s.cfg.Secure.Close() // likewise
+		_ = s.cfg.Secure.Close() // stops the TLS accept loop
 	}
 	s.closeAllConns()
 	s.stopWeb()
@@ -356,8 +356,8 @@ func (s *Server) addConn(c *conn) (closed bool, why string) {
 	return false, why
 }
 
-// removeConn removes a connection and its watches. It holds the lock of the tree, because an entry that is being
-// applied could add another watch.
+// removeConn removes a connection and its watches. It holds the tree lock because applying a log entry also
+// answers the connection's queued reads, which could add a watch during the removal.
 func (s *Server) removeConn(c *conn) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -400,7 +400,7 @@ func (s *Server) closeAllConns() {
 // serving reports whether there is a leader.
 func (s *Server) serving() bool { return s.status.Load().Leader != 0 }
 
-// nextNonce never returns 0, which stands for no connection.
+// nextNonce returns a new connection ID. It skips 0, which means "no connection" in a transaction.
 func (s *Server) nextNonce() uint64 {
 	for {
 		if n := s.nonces.Add(1); n != 0 {

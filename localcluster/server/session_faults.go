@@ -12,8 +12,8 @@ import (
 // expiryPoll is how often ExpireSession checks whether the session is gone.
 const expiryPoll = 2 * time.Millisecond
 
-// ExpireSession expires a session as if its client had been silent for its timeout. It returns when this server
-// has applied that. found is false if there is no such session.
+// ExpireSession expires a session as if its client had been silent for the session timeout. It waits until
+// this server has applied the expiry. found is false if there is no such session.
 func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err error) {
 	for {
 		s.mu.RLock()
@@ -23,8 +23,8 @@ func (s *Server) ExpireSession(ctx context.Context, id int64) (found bool, err e
 			return found, nil
 		}
 		found = true
-		// The proposal has no effect if the client resumes the session in between, or if it is lost. So it is
-		// repeated until the session is gone.
+		// The proposal may be lost, and it has no effect if the client first moves the session to another
+		// connection. Retry until the session is gone.
 		owner := binary.BigEndian.AppendUint64(nil, sess.Conn)
 		_ = s.propose(&tree.Txn{Session: id, Op: wire.OpCloseSession, Body: owner})
 		select {

@@ -50,7 +50,7 @@ func (s *Server) sessionTxn(c *conn, req *wire.ConnectRequest) (*tree.Txn, error
 	return &tree.Txn{Session: rec.ID, Conn: c.nonce, Op: wire.OpCreateSession, Body: rec.Append(nil)}, nil
 }
 
-// negotiate limits a timeout in milliseconds to the configured range, by default 2 to 20 ticks.
+// negotiateTimeout clamps a requested session timeout, in milliseconds, to the configured range.
 func (s *Server) negotiate(ms int32) int32 {
 	return int32(min(max(int64(ms), s.cfg.MinTimeout.Milliseconds()), s.cfg.MaxTimeout.Milliseconds(), math.MaxInt32))
 }
@@ -84,7 +84,8 @@ func (c *conn) answerConnect(txn *tree.Txn, res *tree.Result, now time.Time) {
 	c.finishHandshake(ok)
 }
 
-// updateSessionClock updates the leader's session clock after a transaction that opens or closes a session.
+// updateSessionClock starts or stops tracking a session's expiry if txn opened or closed the session. Only
+// the leader tracks expiry.
 func (s *Server) updateSessionClock(txn *tree.Txn, res *tree.Result, now time.Time) {
 	opened := res.Code == wire.CodeOK && (txn.Op == wire.OpCreateSession || txn.Op == wire.OpAttach)
 	if !opened && res.Closed == 0 {
@@ -106,9 +107,12 @@ func (s *Server) updateSessionClock(txn *tree.Txn, res *tree.Result, now time.Ti
 
 func timeout(s tree.Session) time.Duration { return time.Duration(s.Timeout) * time.Millisecond }
 
-// Changed handles a new leader or term, or a broken link to the leader. Pending writes may have been lost, so
-// their connections are closed. Other clients stay connected unless the election takes too long. No write is
-// lost if this server has merely gained or lost its vote.
+// Changed handles a new leader, term or role, or a broken link to the leader. It implements
+// [consensus.Machine].
+//
+// Pending writes may have been lost, so their connections are closed. The exception is a change of role under
+// the same leader and term, such as from observer to follower, which loses no writes. Other clients stay
+// connected unless the election takes too long.
 func (m *machine) Changed(st consensus.Status) {
 	s := (*Server)(m)
 	old := s.status.Load()
@@ -128,7 +132,8 @@ func (m *machine) Changed(st consensus.Status) {
 			c.closeNow()
 		}
 	}
-	// Proposals made from here on belong to the new status.
+	// Publish the status only after closing those connections, so that writes that were waiting for the new
+	// leader are not mistaken for lost writes.
 	s.status.Store(&st)
 	s.wakeSweep() // the leader may have sent a snapshot with sessions
 	if st.Leader != 0 {
@@ -147,7 +152,8 @@ func (s *Server) nextStatusChange() <-chan struct{} {
 	return s.statusChanged
 }
 
-// awaitLeader waits for the end of an election and reports whether there is a leader.
+// awaitLeader waits for any election in progress and reports whether there is a leader. It returns false if
+// the election takes too long or the server stops.
 func (s *Server) awaitLeader() bool {
 	if s.serving() {
 		return true
@@ -242,8 +248,9 @@ func (s *Server) untilExpiry(now time.Time, gracePeriod time.Duration) (time.Dur
 	return next.Add(gracePeriod).Sub(now), s.clock.Len() > 0 && s.leading
 }
 
-// sendTouches reports recently active sessions to the leader. It returns true if a client is waiting for a
-// reconfig. No requests are read from such a client, so its session must be reported on every sweep.
+// reportActiveSessions sends the leader the IDs of the sessions that were active since the last call. It
+// returns true if a client is waiting for a reconfig. The server reads no pings from such a client, so its
+// session must be reported on every sweep to keep it alive.
 func (s *Server) sendTouches(now time.Time) (again bool) {
 	var msg []byte
 	st := s.status.Load()
@@ -259,15 +266,17 @@ func (s *Server) sendTouches(now time.Time) (again bool) {
 	case st.Leader == st.ID:
 		s.touchAll(msg, now)
 	default:
-		// The next ping makes up for a lost report.
+		// If the report is lost, the client's next ping causes another report.
 		_ = s.node.Send(st.Leader, msg)
 	}
 	return again
 }
 
-// Receive handles the report of another server; see sendTouches.
+// Receive extends the sessions that another server has reported as active; see reportActiveSessions.
 func (m *machine) Receive(_ uint64, msg []byte) { (*Server)(m).touchAll(msg, time.Now()) }
 
+// touchAll restarts the timeout of each session in msg, a sequence of big-endian session IDs. It has an
+// effect only on the leader.
 func (s *Server) touchAll(msg []byte, now time.Time) {
 	s.clockMu.Lock()
 	defer s.clockMu.Unlock()

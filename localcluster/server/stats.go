@@ -27,7 +27,7 @@ type stats struct {
 	proposals atomicSizeStats
 	commits   atomic.Int64 // writes applied as leader
 	learned   atomic.Int64 // writes applied as follower or observer
-	looking   atomic.Int64 // elections
+	looking   atomic.Int64 // times that this server started waiting for a leader (ZooKeeper's LOOKING state)
 
 	connects   atomic.Int64 // connect requests
 	rejected   atomic.Int64 // connections over a limit
@@ -40,7 +40,7 @@ type stats struct {
 	snapshotErrors, snapshotLimited atomic.Int64 // snapshot commands that failed or were rate limited
 	restoreErrors, restoreLimited   atomic.Int64
 
-	trace atomic.Int64 // trace mask, stored without effect
+	trace atomic.Int64 // set by stmk and reported by gtmk, but otherwise unused
 
 	ledSince    atomic.Int64 // start of the leadership, in Unix nanoseconds; 0 if this server does not lead
 	lostSince   atomic.Int64 // when the leader was lost, in Unix nanoseconds; 0 if there is a leader
@@ -132,7 +132,7 @@ type atomicSizeStats struct{ last, min, max atomic.Int64 }
 func (z *atomicSizeStats) add(n int) {
 	z.last.Store(int64(n))
 	if m := z.min.Load(); m == 0 || int64(n) < m {
-		z.min.Store(int64(n)) // min is written by the applying goroutine only
+		z.min.Store(int64(n)) // no compare-and-swap is needed, because only one goroutine calls add
 	}
 	if int64(n) > z.max.Load() {
 		z.max.Store(int64(n))
@@ -182,12 +182,12 @@ type connStats struct {
 	at              time.Duration // time of the last reply, relative to server start
 	latency         time.Duration // latency of the last request
 	op              wire.Op
-	cxid            int64 // last xid of a request, plus 1; pings and other special xids do not count
+	cxid            int64 // xid of the last request plus 1, or 0 if there was none; negative xids, such as a ping's, are ignored
 	zxid            int64
 	replies         sizeStats
 }
 
-// reply describes a reply in the outbox.
+// replyInfo holds the details of a reply that the statistics need.
 type reply struct {
 	zxid int64
 	size int
@@ -211,7 +211,8 @@ func (x *connStats) add(op wire.Op, xid int32, r reply, at, took time.Duration) 
 	x.replies.add(r.size)
 }
 
-// merge adds the statistics of another connection. The data of the last reply comes from the later of the two.
+// merge adds o to x. The fields that describe the last reply are taken from whichever has the more recent
+// reply.
 func (x *connStats) merge(o connStats) {
 	if o.replies.last != 0 {
 		if x.replies.last == 0 || o.at >= x.at {
@@ -243,8 +244,8 @@ func (x *connStats) merge(o connStats) {
 // average returns the mean latency.
 func (x *connStats) average() time.Duration { return x.total / time.Duration(max(x.count, 1)) }
 
-// recordDirect records a reply that the reader goroutine has just appended, and returns the number of bytes
-// buffered in the outbox. It does both so that the outbox lock is taken only once.
+// recordDirect updates the statistics for a request that was answered immediately, without being queued. It
+// also returns the size of the send buffer, which saves the caller from locking the buffer again.
 func (c *conn) recordDirect(h wire.RequestHeader, began time.Time) int {
 	took := time.Since(began)
 	c.s.stats.read.Observe(took)
@@ -254,7 +255,8 @@ func (c *conn) recordDirect(h wire.RequestHeader, began time.Time) int {
 	return len(c.out.buf)
 }
 
-// recordQueued records the reply to a request from the queue. The caller holds c.mu.
+// recordQueued updates the statistics for a request that was answered after waiting for a commit. The caller
+// holds c.mu.
 func (c *conn) recordQueued(r *request, now time.Time) {
 	took := max(now.Sub(r.at), 0)
 	if isLogged(r.op) || r.op == wire.OpCreateSession {

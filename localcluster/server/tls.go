@@ -11,8 +11,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// handshakeTLS runs the TLS handshake, if the connection has TLS, and adds the client's certificate as an identity. The
-// deadline of the connection applies.
+// handshakeTLS performs the TLS handshake within the connection's current deadline, and reports whether it
+// succeeded. A verified client certificate becomes an x509 identity. For a plaintext connection it returns
+// true.
 func (c *conn) handshakeTLS() bool {
 	t, ok := c.nc.(*tls.Conn)
 	if !ok {
@@ -28,8 +29,9 @@ func (c *conn) handshakeTLS() bool {
 	return true
 }
 
-// distinguishedName formats a name like Java's X500Principal (RFC 2253): last part first, known types by name,
-// other values in hexadecimal.
+// distinguishedName formats a DER-encoded certificate subject like Java's X500Principal (RFC 2253). The
+// components appear in reverse order. Well-known attributes use their short names, and other attributes are
+// written as an OID and a hexadecimal value.
 func distinguishedName(raw []byte) string {
 	var rdns pkix.RDNSequence
 	if _, err := asn1.Unmarshal(raw, &rdns); err != nil {

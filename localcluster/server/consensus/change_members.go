@@ -88,7 +88,8 @@ func (n *Node) leaveJointConsensus() {
 	}
 }
 
-// hasStopped reports whether a server that has left the ensemble cannot be reached any more.
+// isRemovedAndUnreachable reports whether m was removed by a reconfig and can no longer be reached, so that
+// the leader can stop sending it the log.
 func (n *Node) hasStopped(m member) bool { return m.left && !n.isReachable(m.ID) }
 
 // isReachable reports whether a server is connected, or was heard from within absentTicks.
@@ -146,7 +147,7 @@ func (n *Node) proposeMembers(m *membership, want []Peer) {
 		add(pb.ConfChangeUpdateNode, n.cfg.ID)
 	}
 	n.retryChangeIn = changeTicks
-	_ = n.rn.ProposeConfChange(cc) // reconcileMembers proposes it again if it is lost
+	_ = n.rn.ProposeConfChange(cc) // reconcileMembers proposes the change again if it is lost
 }
 
 // votersState describes whether the target voters are ready to vote.
@@ -202,7 +203,8 @@ func (n *Node) caughtUp(m *membership, want []Peer) votersState {
 	return votersUnreachable
 }
 
-// mayCatchUp counts one more tick for a voter that lags, and reports whether to wait longer.
+// mayCatchUp updates the progress counters of a lagging voter, and reports whether the leader should keep
+// waiting for it. It is called once per tick.
 func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 	j := n.newVoters[id]
 	if j == nil {
@@ -226,8 +228,8 @@ func (n *Node) mayCatchUp(id uint64, pr tracker.Progress) bool {
 	return j.idle < idleTicks
 }
 
-// successor returns the reachable voter with the longest log that is a voter both before and after the change, or
-// 0.
+// successor chooses the target of a leadership transfer: the connected server with the longest log that is a
+// voter both now and in want. It returns 0 if there is none.
 func (n *Node) successor(want []Peer) uint64 {
 	best, match := uint64(0), uint64(0)
 	for id, pr := range n.rn.Status().Progress {

@@ -124,7 +124,7 @@ var (
 const (
 	maxPayload    = 64 << 20
 	maxBatch      = 1 << 20
-	maxFirstBatch = 64 << 10 // initial capacity of a batch, at most
+	maxFirstBatch = 64 << 10 // upper limit on the capacity preallocated for a new batch
 )
 
 // Raft timing, in ticks.

@@ -20,8 +20,9 @@ import (
 	"github.com/zooctl/zooctl/localcluster/server/consensus/wal"
 )
 
-// format is the content of the VERSION file and identifies the data directory layout. previousFormat, which
-// cannot represent members that have left, is also accepted. All other formats are rejected.
+// dataFormat is the content of the VERSION file and identifies the data directory layout. A directory in
+// previousDataFormat, which cannot represent removed members that are still running, is upgraded when it is
+// opened. All other formats are rejected.
 const (
 	format         = "zooctl data 5\n"
 	previousFormat = "zooctl data 4\n"
@@ -102,7 +103,7 @@ func (d *disk) setInitialState(cfg *Config) error {
 	if _, err := rand.Read(dataID[:]); err != nil {
 		return err
 	}
-	d.dataID = binary.LittleEndian.Uint64(dataID[:]) | 1 // not 0
+	d.dataID = binary.LittleEndian.Uint64(dataID[:]) | 1 // 0 is reserved for an unknown data ID
 	one, none := uint64(1), uint64(0)
 	if cfg.Join {
 		d.hard = &pb.HardState{Term: &none, Commit: &none}
@@ -120,7 +121,7 @@ func (d *disk) setInitialState(cfg *Config) error {
 func (d *disk) segmentHead() []byte {
 	b := appendHardState(appendUints([]byte{itemDataID}, d.dataID), d.hard)
 	for _, m := range d.marks {
-		m.replaces = false // only the original mark may invalidate earlier entries
+		m.replaces = false // replaying this copy must not discard the entries logged since the snapshot
 		b = appendMark(b, m)
 	}
 	return b
@@ -162,8 +163,9 @@ func (d *disk) prepare() error {
 func (d *disk) walDir() string  { return filepath.Join(d.logs, "wal") }
 func (d *disk) snapDir() string { return filepath.Join(d.dir, "snap") }
 
-// append writes the messages' entries, votes and snapshots with a single fsync. After that it adds them to the log
-// in memory.
+// append persists the entries, hard state and received snapshots in the Raft messages ms, as well as the
+// marks for the snapshots that this node has written. It appends them to the write-ahead log with a single
+// fsync, and then updates the in-memory log st.
 func (d *disk) append(ms []*pb.Message, made []snapshotMark, st *storage) error {
 	hard := d.hard
 	b := d.buf[:0]

@@ -18,8 +18,8 @@ func appendPayload(b, payload []byte) []byte {
 
 func setTime(b []byte, ms int64) { binary.BigEndian.PutUint64(b, uint64(ms)) }
 
-// decode reads the data of an entry into e and reuses its slice. It ignores an incomplete payload at the end,
-// which no node writes.
+// decodeEntry decodes the data of a Raft entry into e, reusing the capacity of e.Payloads. It ignores a
+// truncated final payload, which a correct node never writes.
 func decode(data []byte, e *Entry) {
 	e.Time, e.Payloads = 0, e.Payloads[:0]
 	if len(data) < timeLen {

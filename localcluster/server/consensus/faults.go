@@ -22,7 +22,8 @@ type Link struct {
 	Delay time.Duration // frames to the peer arrive this much later
 }
 
-// cut reports whether no connection can be made, since a handshake needs both directions.
+// isCut reports whether frames are dropped in either direction. New connections are then impossible, because
+// the handshake needs both directions.
 func (f Link) cut() bool { return f.Mute || f.Deaf }
 
 // SetLinks replaces the faults of this node's links. It also applies to later connections and peers.
@@ -64,9 +65,11 @@ func (n *Node) registerInbound(in *inbound) (forget func()) {
 	}
 }
 
-// dropsIncoming reports whether to drop a frame that has just arrived, and whether to close the connection
-// because it has a gap and the fault is over. It rechecks the fault after setting in.lost to avoid a race
-// with SetLinks: either this check sees the new table, or SetLinks sees in.lost.
+// dropsIncoming reports whether a simulated fault drops the frame that has just arrived. mustClose is true if
+// the connection has dropped frames and the fault is over, because the stream must not continue after a gap.
+//
+// The fault is checked again after in.droppedFrames is set, to avoid a race with SetLinks: either this check
+// sees that the fault is over, or SetLinks sees the flag and closes the connection.
 func (n *Node) dropsIncoming(in *inbound) (lost, mustClose bool) {
 	if !n.fault(in.id).Deaf {
 		return false, in.lost.Load()
@@ -115,7 +118,7 @@ func (l *link) waitUntilHealed() {
 // delayedFrames is a batch of frames to be sent at the due time.
 type delayedFrames struct {
 	b     []byte
-	snaps int // number of snapshots among them
+	snaps int // number of Raft snapshot messages in the batch
 	due   time.Time
 }
 

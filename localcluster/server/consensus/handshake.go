@@ -19,8 +19,10 @@ import (
 //	magic, own ID, peer's ID, data ID, membership version,
 //	challenge, address length (1 byte), address
 //
-// The accepting side replies with its challenge, data ID, membership version and a verdict. Integers are 8
-// bytes long. See knownPeers for data IDs.
+// The accepting side replies with its challenge, data ID and membership version, and with a verdict byte that
+// accepts or rejects the dialing node. Integers are 8 bytes long. The data ID is a random number that
+// identifies a node's data directory; see knownPeers. The membership version is the log index of the last
+// membership change that the node has applied.
 const (
 	handshakeMagic   = "zooctl2\n"
 	challengeLen     = 32
@@ -95,12 +97,12 @@ type inbound struct {
 	identity
 	nc        net.Conn
 	hello     []byte
-	lost      atomic.Bool // a frame on it was dropped; see Link
+	lost      atomic.Bool // a simulated fault has dropped a frame on this connection; see Link
 	nonMember bool        // the peer was not a member when it connected; guarded by peersMu
 }
 
-// acceptHandshake starts the accepting side of the handshake by reading the peer's hello. [inbound.answer]
-// completes it.
+// acceptHandshake starts the accepting side of the handshake by reading the peer's hello. The caller must
+// then call finishHandshake on the result.
 func acceptHandshake(nc net.Conn, own uint64) (*inbound, error) {
 	_ = nc.SetDeadline(time.Now().Add(handshakeTimeout))
 	hello := make([]byte, helloLen, helloLen+maxAddr)

@@ -21,8 +21,8 @@ import (
 // Kinds of frames between peers. A frame is its length (4 bytes), its kind (1 byte) and a body.
 const (
 	frameRaft     byte = 1 // a message of the Raft library
-	frameProposal byte = 2 // to append to the leader's log
-	frameMessage  byte = 3 // for the state machine of the peer
+	frameProposal byte = 2 // a proposal that a follower forwards to the leader
+	frameMessage  byte = 3 // a message from Node.Send for the peer's state machine
 )
 
 const (
@@ -53,7 +53,7 @@ type link struct {
 	refused atomic.Bool // the last dial was refused, which means that the peer's process has exited
 
 	connections  atomic.Int64  // number of connections established so far
-	emptiedSince atomic.Uint64 // the peer's addedIndex if it has lost its data and is waiting to rejoin, otherwise 0
+	emptiedSince atomic.Uint64 // if the peer has lost its data and is waiting to rejoin, the index of the entry that added it; otherwise 0
 
 	lastFrameTick atomic.Int64 // tick of the last frame from the peer
 	leads         atomic.Bool  // the peer has acted as leader on its current connection
@@ -63,7 +63,7 @@ type link struct {
 	nonMemberVersion uint64                    // 0 for a member; otherwise the membership version that the peer reported
 	conn             net.Conn                  // nil while disconnected
 	tryWrite         func([]byte) (int, error) // writes without blocking; nil if the platform has no such call
-	busy             bool                      // a goroutine is writing, or holds frames that come before queue
+	busy             bool                      // a goroutine is writing, or holds delayed frames that must be sent before queue
 	queue            []byte
 	spare            []byte
 	snaps            int           // number of snapshots in queue
@@ -141,7 +141,8 @@ func (l *link) dial(try int) (net.Conn, error) {
 	return nil, err
 }
 
-// handshake runs the handshake and checks its result.
+// handshake authenticates a new outgoing connection and records the peer's data directory ID. It may stop
+// this node if the peer reports that the node is not a member or has lost its data.
 func (l *link) handshake(nc net.Conn) error {
 	n := l.n
 	g, err := dialHandshake(nc, n.cfg.Secret, n.identity(), l.peer)
@@ -302,7 +303,7 @@ func (l *link) deliver(nc net.Conn, p delayedFrames) bool {
 	return true
 }
 
-// send queues one frame for flush. It fails at once while the link is disconnected.
+// send queues one frame, which the next flush sends. It fails immediately if the link is disconnected.
 func (l *link) send(kind byte, body []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -329,7 +330,7 @@ func (l *link) propose(term uint64, payload []byte) error {
 	return nil
 }
 
-// sendRaft queues a message of the Raft library for flush.
+// sendRaft queues a Raft message, which the next flush sends.
 func (l *link) sendRaft(m *pb.Message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -68,8 +68,9 @@ type clock struct {
 	sleep int       // ticks until the loop wakes up by itself
 }
 
-// stalledTicks is the number of ticks counted for a stall of any length. A node can wake from eight stalls
-// before they add up to an election timeout.
+// stalledTicks is the number of ticks that Raft is advanced by after this process has been suspended or
+// starved of CPU time, however long that lasted. Eight such stalls in a row still stay below the election
+// timeout.
 const stalledTicks = 3
 
 // ticksElapsed returns the number of ticks since the last call. If the process was suspended or starved of
@@ -226,7 +227,7 @@ func (n *Node) transmit(m *pb.Message) {
 	switch m.GetType() { // only the Raft loop sends these types, so using n.rn is safe
 	case pb.MsgSnap: // Raft resends other lost messages, but would wait forever for a snapshot's outcome
 		n.rn.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
-	case pb.MsgApp: // an acknowledgement that arrives after the link broke can make the follower look alive
+	case pb.MsgApp: // a late acknowledgement may have made Raft consider the follower reachable again
 		n.rn.ReportUnreachable(m.GetTo())
 	}
 }
@@ -275,8 +276,9 @@ func (n *Node) snapshotDue() bool {
 	return n.bytesSinceSnapshot > max(n.cfg.SnapshotBytes, n.snapSize) || (n.cfg.SnapshotCount > 0 && n.proposalsSinceSnapshot > n.cfg.SnapshotCount)
 }
 
-// restore replaces the machine's state by a snapshot from the leader. The snapshot is committed, so it does not
-// have to be on disk first.
+// installLeaderSnapshot replaces the state machine's state with the leader's snapshot, if m carries one. A
+// snapshot contains only committed entries, so it can be installed before it is on disk. On failure the node
+// is stopped and the result is false.
 func (n *Node) restore(m *pb.Message) bool {
 	if raft.IsEmptySnap(m.Snapshot) {
 		return true

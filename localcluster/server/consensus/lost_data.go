@@ -13,11 +13,15 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// A member that has lost its data must rejoin as a new member. Its peers reject it because its data ID has
-// changed, so it restarts in join mode with no state. The leader detects this in the handshake and removes
-// the member, which requires a quorum of the other servers. Normal reconciliation towards the machine's
-// target then adds the server back. It votes again only after that, so the votes and acknowledgements that it
-// has forgotten cannot be counted twice.
+// A member that has lost its data must rejoin as a new member, because it has forgotten its votes and
+// acknowledgements and could contradict them. Rejoining takes these steps:
+//
+//   - Its peers reject it, because its data ID (the random ID of its data directory) has changed.
+//   - It restarts with Config.Join and no state.
+//   - The leader detects this in the handshake and removes the member, which requires a quorum of the other
+//     servers.
+//   - The server is still listed in [Machine.Target], so reconcileMembers adds it back. Only then can it vote
+//     again.
 
 const continueWithThisData hints.Hint = "to go on with the data of this server, and without any write that it lacks, start all other servers without data; then stop this one, run `rm {file}` and start it again"
 
@@ -118,6 +122,7 @@ func (n *Node) markEmptied(l *link, m *member) {
 	}
 }
 
+// isEmptied reports whether m has lost its data and is waiting to rejoin.
 func (n *Node) isEmptied(m member) bool {
 	l := n.link(m.ID)
 	return l != nil && l.emptiedSince.Load() == m.addedIndex
@@ -127,7 +132,7 @@ func (n *Node) isEmptied(m member) bool {
 // removal is pending.
 func (n *Node) removeEmptied(m *membership) bool {
 	i := slices.IndexFunc(m.current, n.isEmptied)
-	if i < 0 || len(n.cfg.Machine.Target()) == 0 { // without a target nothing would add it again
+	if i < 0 || len(n.cfg.Machine.Target()) == 0 { // without a target membership, the server would never be added back
 		return false
 	}
 	if n.retryChangeIn > 0 {

@@ -2,8 +2,8 @@ package consensus
 
 import "fmt"
 
-// updateLinks adjusts the links to the membership. It dials new members, and closes the connections to and from servers
-// that are not members any more. Start and the loop call it.
+// updateLinks makes the peer connections match the current membership. It dials new members and disconnects
+// former members. It is called only by Start and by the Raft loop.
 func (n *Node) updateLinks() {
 	m := n.members.Load()
 	n.peersMu.Lock()
@@ -38,8 +38,9 @@ func (n *Node) updateLinks() {
 	}
 }
 
-// addrs returns the addresses to try for a member: the one in the membership, and the one in the configuration, in
-// case all servers have moved while they were down.
+// dialAddrs returns the addresses at which to dial p: the address in the replicated membership and, if
+// different, the address in the configuration. The latter is needed if all servers changed addresses while
+// they were down.
 func (n *Node) addrs(p Peer) []string {
 	addrs := []string{p.Addr}
 	for _, c := range n.cfg.Peers {
@@ -171,15 +172,17 @@ func (n *Node) isRemoved() bool { return n.leftBeforeStart || n.removalReported(
 // removalReported reports whether a peer has reported a removal that this node has not applied.
 func (n *Node) removalReported() bool { return n.removedIn.Load() > n.members.Load().version }
 
-// tick advances the Raft clock, unless a peer has reported that this node was removed, in which case
-// campaigning would be futile. Peers that have not applied the removal may still need this node's vote, but
-// Raft grants no vote while it believes in a leader. A removed node therefore forgets an unreachable leader
-// explicitly.
+// tick advances the Raft clock, unless a peer has reported that this node was removed, because a removed node
+// cannot win an election.
+//
+// Peers that have not applied the removal may still need this node's vote. Raft grants no votes while it has
+// a leader, and without ticks it would never time that leader out. A removed node therefore forgets an
+// unreachable leader explicitly.
 func (n *Node) tick() {
 	switch {
 	case !n.removalReported():
 		n.rn.Tick()
 	case !n.leaderReachable(n.rn.BasicStatus().Lead):
-		_ = n.rn.ForgetLeader() // it fails if there is no leader
+		_ = n.rn.ForgetLeader() // best effort; repeated on the next tick
 	}
 }

@@ -19,9 +19,9 @@ type member struct {
 	left bool
 }
 
-// membership lists the servers that receive the log, as of one entry.
+// membership lists the servers that receive the replicated log.
 type membership struct {
-	version uint64   // index of that entry; 0 on a node that has received none
+	version uint64   // log index of the entry that produced this membership; 0 on a node that is waiting to join
 	current []member // ordered by id
 	next    []member // the incoming members during joint consensus, which needs a quorum of both lists; otherwise nil
 }
@@ -65,14 +65,14 @@ func (m *membership) role(id uint64, voterRole string) string {
 	case p == nil:
 		return roleNone
 	case p.left:
-		return "follower" // as Apache ZooKeeper calls it
+		return "follower" // Apache ZooKeeper reports a removed server as a follower
 	case p.Observer:
 		return "observer"
 	}
 	return voterRole
 }
 
-// peers returns the members without those that have left.
+// toPeers converts members to peers, omitting the servers that were removed but are still running.
 func peers(ms []member) []Peer {
 	ps := make([]Peer, 0, len(ms))
 	for _, m := range ms {
@@ -209,7 +209,7 @@ func (n *Node) setMembers(m *membership) {
 	n.updateLinks()
 }
 
-// applyMembers applies an entry that changes the membership. The loop calls it.
+// applyMembers applies a log entry that changes the membership. It runs on the Raft loop.
 func (n *Node) applyMembers(x *pb.Entry) error {
 	cc := new(pb.ConfChangeV2)
 	if err := proto.Unmarshal(x.Data, cc); err != nil {

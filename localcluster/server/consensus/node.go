@@ -42,7 +42,7 @@ type Node struct {
 	snapshot       *snapshotResult // result posted by a snapshot goroutine
 	marks          []snapshotMark  // new snapshots for the appender to record
 
-	ticks               atomic.Int64                    // since the start
+	ticks               atomic.Int64                    // Raft ticks since the node started
 	faults              atomic.Pointer[map[uint64]Link] // simulated faults by peer; nil for none
 	peersMu             sync.Mutex                      // protects inbounds, and changes of links and faults
 	inbounds            map[*inbound]struct{}           // connections that peers have dialled
@@ -62,21 +62,21 @@ type Node struct {
 
 	acked ack // last acknowledgement sent; owned by the appender
 
-	earlyElectionStart     time.Time // start of the early election period; the Raft loop owns this and all following fields
-	campaigns              int       // counts intervals towards the next early election; negative while it waits for votes
+	earlyElectionStart     time.Time // see campaignEarly; the Raft loop owns this and all following fields
+	campaigns              int       // earlyElectionIntervals counted towards the next campaign; negative while waiting for votes
 	campaignTerm           uint64    // term at the last early election
-	voteWait               int       // intervals to wait for votes
+	voteWait               int       // number of earlyElectionIntervals to wait for votes; doubles with each term
 	snapshotUnderWay       bool      // a snapshot is being written or read
 	snapshotWanted         bool      // a follower needs a snapshot
 	applied                uint64
 	appliedTerm            uint64
 	bytesSinceSnapshot     int64                // bytes logged since the last snapshot
-	proposalsSinceSnapshot uint64               // proposals since then
+	proposalsSinceSnapshot uint64               // proposals applied since the last snapshot
 	hadLeader              bool                 // a leader has been known, and its process has not exited
 	leaderDied             bool                 // the last leader's process has exited
-	leaderLostAt           int64                // tick, or -1 while there is a leader
+	leaderLostAt           int64                // tick at which the leader was lost, or -1 while there is a leader
 	leaderHeardAt          int64                // tick of the last message from a leader
-	snapSize               int64                // bytes of the last snapshot made here
+	snapSize               int64                // size in bytes of the last snapshot that this node wrote
 	retryChangeIn          int                  // ticks until a change of members is proposed again
 	newVoters              map[uint64]*newVoter // progress of the new voters that the leader waits for
 }
@@ -85,7 +85,7 @@ type Node struct {
 type ack struct {
 	to, term, index uint64
 	tick            int64
-	connection      int64 // see link.connections
+	connection      int64 // value of link.connectionCount, which identifies the connection that was used
 }
 
 // Start opens the data directory, restores the machine and starts the node. The node closes the listener when it
@@ -104,7 +104,7 @@ func Start(cfg Config) (n *Node, err error) {
 		failed: make(chan struct{}), leaderLostAt: -1, statusChanged: make(chan struct{}), refusals: socket.Refusals{OnMessage: cfg.OnMessage},
 	}
 	if _, err := os.Stat(returningFile(cfg.Dir)); err == nil {
-		cfg.Join = true // covers a crash between Discard and rejoining
+		cfg.Join = true // the node has lost its data before, and must not bootstrap even if it crashed before rejoining
 		n.returning.Store(true)
 	}
 	d, st, err := openDisk(&cfg)
@@ -194,7 +194,7 @@ func (n *Node) Flush() {
 // link returns the link to a peer, or nil.
 func (n *Node) link(peer uint64) *link { return (*n.links.Load())[peer] }
 
-// enqueue adds a proposal to the current batch of the loop.
+// addToBatch queues a proposal on the leader. The Raft loop turns each batch into one log entry.
 func (n *Node) enqueue(payload []byte) {
 	n.mu.Lock()
 	last := len(n.batches) - 1
@@ -269,6 +269,7 @@ func (n *Node) Stop() error {
 	return n.disk.close()
 }
 
+// wake signals c without blocking. It does nothing if a signal is already pending.
 func wake(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

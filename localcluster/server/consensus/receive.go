@@ -36,7 +36,7 @@ func (n *Node) accept() {
 	}
 }
 
-// receive reads the frames of one peer.
+// receive performs the handshake on an incoming peer connection, and then handles its frames until it closes.
 func (n *Node) receive(nc net.Conn) {
 	defer closeOn(n.ctx.Done(), nc)()
 	defer nc.Close()
@@ -102,7 +102,8 @@ func (n *Node) handleFrame(from uint64, frame []byte) error {
 		if err := proto.Unmarshal(body, m); err != nil {
 			return err
 		}
-		// The leader forwards a transfer request with the future leader as the sender.
+		// The sender must be the connected peer. Leadership transfer requests are exempt, because Raft stores
+		// the transfer target in their From field.
 		if (m.GetFrom() != from && m.GetType() != pb.MsgTransferLeader) || m.GetTo() != n.cfg.ID {
 			return fmt.Errorf("a message from %d to %d on its connection", m.GetFrom(), m.GetTo())
 		}
@@ -145,7 +146,8 @@ func isLeaderMessage(m *pb.Message) bool {
 
 var errFrameTooLarge = errors.New("the limit is 1 GiB; if this is a snapshot, the server cannot catch up until the tree is smaller")
 
-// readFrame reads one frame into buf. The buffer grows with the bytes that arrive, not with the announced length.
+// readFrame reads one frame into buf. It grows the buffer as data arrives, so that a bogus length prefix
+// cannot cause a huge allocation.
 func readFrame(r io.Reader, buf []byte) ([]byte, error) {
 	buf = append(buf[:0], 0, 0, 0, 0) // read the length into buf, since a separate array would be allocated each time
 	if _, err := io.ReadFull(r, buf); err != nil {

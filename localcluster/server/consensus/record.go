@@ -50,7 +50,7 @@ func appendMark(b []byte, m snapshotMark) []byte {
 	}
 	conf, err := proto.Marshal(m.conf)
 	if err != nil {
-		panic(err) // a list of numbers can always be encoded
+		panic(err) // a ConfState can always be marshaled
 	}
 	b = binary.LittleEndian.AppendUint32(append(b, replaces), uint32(len(conf)))
 	return m.members.append(append(b, conf...))
@@ -111,8 +111,8 @@ func (p *replayedLog) read(data []byte) error {
 	return nil
 }
 
-// add appends an entry. An entry with a known index replaces the old one and all that follow it, since a new
-// leader has overwritten them.
+// addEntry appends an entry. If its index is already present, a new leader has overwritten the log from that
+// index on, so the old entry and all later entries are discarded.
 func (p *replayedLog) add(e *pb.Entry) error {
 	n := len(p.entries)
 	if n > 0 {
@@ -156,7 +156,7 @@ func (p *replayedLog) forget(index uint64) {
 	p.entries = p.entries[k:]
 }
 
-// storage returns the log for Raft, after the machine has restored the snapshot of m.
+// toStorage validates the replayed entries that follow snapshot m and returns them as Raft's in-memory log.
 func (p *replayedLog) storage(m snapshotMark) (*storage, error) {
 	p.forget(m.index)
 	last := m.index

@@ -16,11 +16,14 @@ const (
 	voteRounds = 8
 )
 
-// campaignEarly starts an election as soon as a quorum is connected. Servers are staggered so that the lowest
-// ID goes first. A pre-vote is lost if the peer cannot answer yet, so the node keeps retrying. Real votes
-// must reach the disk, and starting another term would invalidate them, so the node backs off exponentially
-// with each new term. Pre-votes prevent disruption by a server that has a stale log or has lost only its own
-// connection to the leader.
+// campaignEarly starts an election as soon as a quorum is connected, without waiting for the election
+// timeout. It is called every earlyElectionInterval. To avoid split votes, servers with higher IDs wait
+// longer.
+//
+// Raft first holds a pre-vote, so a server that has a stale log, or has lost only its own connection to the
+// leader, cannot disrupt the others. A pre-vote request is lost if the peer cannot answer yet, so the node
+// retries on every call. Real votes take longer because they are written to disk, and starting another term
+// would invalidate them. The node therefore backs off exponentially with each new term.
 func (n *Node) campaignEarly() {
 	if n.hadLeader || time.Since(n.earlyElectionStart) > earlyElectionTime {
 		return
@@ -55,7 +58,7 @@ func (n *Node) campaignEarly() {
 	}
 	n.campaigns++
 	if n.campaigns > 6*rank {
-		_ = n.rn.Campaign() // it fails if this node cannot be a candidate
+		_ = n.rn.Campaign() // best effort; retried on the next call
 	}
 }
 
@@ -85,7 +88,8 @@ func (n *Node) updateStatus() {
 	m := n.members.Load()
 	me := m.member(n.cfg.ID)
 	if !n.leaderReachable(s.Lead) || me == nil || n.isRemoved() {
-		// A write sent to that leader would wait for the election timeout, and its outcome would be unknown.
+		// Report no leader. A write sent to an unreachable leader would hang until the election timeout, and
+		// its outcome would then be unknown.
 		st.Leader = 0
 	}
 	switch s.RaftState {
@@ -134,9 +138,9 @@ func (n *Node) hearsQuorum() bool {
 	return heard > voters/2
 }
 
-// leaderReachable reports whether the leader is connected and has recently acted as leader. The Raft library
-// times out a silent leader only on voters. A connection alone is not enough, because a restarted server does
-// not know that it was the leader.
+// leaderReachable reports whether the leader is connected, has acted as leader on its current connection, and
+// was heard from recently. Raft's own view is not enough, because observers never time out a silent leader. A
+// connection alone is not enough either, because a leader that has restarted reconnects as a follower.
 func (n *Node) leaderReachable(leader uint64) bool {
 	if leader == n.cfg.ID {
 		return true
@@ -145,6 +149,8 @@ func (n *Node) leaderReachable(leader uint64) bool {
 	return l != nil && l.up.Load() && l.leads.Load() && n.ticks.Load()-l.lastFrameTick.Load() <= 2*electionTicks
 }
 
+// publish stores the status, and notifies the state machine if the leader, term, role or NoLeader has
+// changed.
 func (n *Node) publish(st Status) {
 	old := n.status.Load()
 	st.Adrift = st.NoLeader

@@ -28,7 +28,7 @@ type futureVoter struct {
 	addr string
 
 	mu             sync.Mutex
-	rejectedDataID uint64 // the server's data ID when it was last rejected as a non-member, or 0
+	rejectedDataID uint64 // ID of the server's data directory when it was last rejected as a non-member, or 0
 }
 
 func futureVotersOf(cfg *Config, stored StoredMembers) futureVoters {
@@ -65,8 +65,9 @@ func (n *Node) awaitFutureVoters() {
 	wg.Wait()
 }
 
-// mayHaveState probes a future voter and reports whether it has a membership. It stops this node unless that
-// membership is a bootstrap list that includes this node.
+// probeFutureVoter reports whether a future voter is reachable and already has a member list, in which case
+// the caller must keep waiting. Unless that list is an unchanged initial list that includes this node, the
+// voter belongs to another ensemble and this node is stopped.
 func (n *Node) mayHaveState(id uint64, addr string) bool {
 	nc, err := (&net.Dialer{Timeout: time.Second}).DialContext(n.ctx, "tcp", addr)
 	if err != nil {

@@ -54,9 +54,10 @@ func (d *disk) saveSnapshot(m snapshotMark, write func(io.Writer) error) (size i
 	return size, err
 }
 
-func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // the library caches it
+func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // hash/crc32 caches the table
 
-// loadSnapshot returns the members and the state in the snapshot of m.
+// loadSnapshot reads and verifies the snapshot file that m refers to. It returns the encoded membership
+// followed by the state machine's state.
 func (d *disk) loadSnapshot(m snapshotMark) ([]byte, error) {
 	name := d.snapFile(m.index)
 	b, err := os.ReadFile(name) // no size limit is needed, because this program wrote the file

@@ -16,8 +16,9 @@ type snapshotResult struct {
 	err  error
 }
 
-// makeSnapshot captures the machine's state and writes it to disk in a goroutine, which Stop waits for. The
-// appender then adds a mark to the log. The loop calls it between two entries.
+// makeSnapshot captures the state machine's state and writes it to disk in the background. Once the file is
+// complete, a snapshotMark is added to the write-ahead log. makeSnapshot runs on the Raft loop, so no entry
+// is being applied concurrently.
 func (n *Node) makeSnapshot() {
 	n.snapshotUnderWay = true
 	n.bytesSinceSnapshot, n.proposalsSinceSnapshot = 0, 0
@@ -76,8 +77,8 @@ func (n *Node) handleSnapshotResult(m *snapshotResult) {
 	}
 }
 
-// wantSnapshot is called by the Raft state, within the loop, when a follower needs entries that are not in the log
-// any more.
+// requestSnapshot starts preparing a snapshot for a follower that needs entries that are no longer in memory.
+// It is called by storage.Snapshot, on the Raft loop.
 func (n *Node) wantSnapshot() {
 	n.snapshotWanted = true
 	if !n.snapshotUnderWay {

@@ -19,10 +19,10 @@ const (
 // storage is the in-memory tail of the log. A follower that needs older entries is sent a snapshot.
 type storage struct {
 	*raft.MemoryStorage
-	start   *pb.SnapshotMetadata // the snapshot before its first entry
+	start   *pb.SnapshotMetadata // the snapshot from which the node started
 	conf    *pb.ConfState        // as of the last applied entry; owned by the loop
-	members *membership          // as of the start snapshot
-	request func()               // requests a snapshot, which is delivered through offer
+	members *membership          // the membership in startSnapshot
+	request func()               // starts preparing a snapshot, which is later passed to setFollowerSnapshot
 	keep    int64
 
 	bytesSinceTrim int64  // bytes applied since the last trim; owned by the loop
@@ -49,13 +49,15 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	return nil, raft.ErrSnapshotTemporarilyUnavailable
 }
 
+// offer stores the snapshot that Raft sends to lagging followers. A nil snapshot frees the previous one.
 func (s *storage) offer(snap *pb.Snapshot) {
 	s.mu.Lock()
 	s.ready = snap
 	s.mu.Unlock()
 }
 
-// trim drops applied entries when they take too much memory.
+// trim records that size more bytes have been applied, and drops old entries from memory if they exceed the
+// size or count limit.
 func (s *storage) trim(applied uint64, size int64) {
 	s.bytesSinceTrim += size
 	first, err := s.FirstIndex()
@@ -64,7 +66,7 @@ func (s *storage) trim(applied uint64, size int64) {
 	}
 	s.bytesSinceTrim = 0
 	s.mu.Lock()
-	s.ready = nil // it will soon be too old
+	s.ready = nil // the cached snapshot may predate the remaining entries
 	s.mu.Unlock()
 	_ = s.Compact(applied - keepEntries) // never fails: the index is in range
 }

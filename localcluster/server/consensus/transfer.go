@@ -27,7 +27,8 @@ func (n *Node) TransferLeader(ctx context.Context, to uint64) error {
 	return err
 }
 
-// transferTicks limits the wait for a transfer. The leader gives up after electionTicks.
+// transferTicks is how long TransferLeader waits, in Raft ticks. The leader itself abandons a transfer after
+// electionTicks.
 const transferTicks = 3 * electionTicks
 
 // anyVoter is a transfer target that selects the reachable voter with the longest log.
@@ -50,7 +51,7 @@ func (n *Node) HandOver() {
 // handoverTicks is how long one attempt of HandOver waits.
 const handoverTicks = 3
 
-// requestTransfer asks the loop to transfer leadership.
+// requestTransfer asks the Raft loop to transfer leadership to the given server.
 func (n *Node) requestTransfer(to uint64) {
 	n.mu.Lock()
 	n.transfer = to
@@ -58,7 +59,7 @@ func (n *Node) requestTransfer(to uint64) {
 	wake(n.wakeLoop)
 }
 
-// startTransfer starts a transfer. The loop calls it.
+// startTransfer starts a leadership transfer. It runs on the Raft loop.
 func (n *Node) startTransfer(to uint64) {
 	if to == anyVoter {
 		if to = n.successor(n.Members()); to == 0 {
@@ -68,7 +69,7 @@ func (n *Node) startTransfer(to uint64) {
 	n.rn.TransferLeader(to)
 }
 
-// await waits until ok accepts the status.
+// awaitStatus waits until ok returns true for the node's status, ctx is done, or the node stops.
 func (n *Node) await(ctx context.Context, ok func(Status) bool) error {
 	for {
 		n.mu.Lock()
@@ -87,7 +88,7 @@ func (n *Node) await(ctx context.Context, ok func(Status) bool) error {
 	}
 }
 
-// wakeAll wakes the callers of await.
+// notifyStatusChanged wakes all callers of awaitStatus.
 func (n *Node) wakeAll() {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -6,8 +6,8 @@
 // server's samples in the Prometheus text format, using the names of Apache ZooKeeper's metrics provider.
 // There is no global state, so one process can run several servers.
 //
-// Two features of the metrics library are not used: its summaries, which take a lock for each value and start
-// a goroutine that never exits, and its "# TYPE" lines, which can only be enabled globally. Version 1.35 is
-// pinned because later versions read system files at program startup, which adds half a millisecond to every
-// command.
+// The package builds on the VictoriaMetrics metrics library but avoids two of its features. The library's
+// summaries take a lock for each value and start a goroutine that never exits, and its "# TYPE" lines can
+// only be enabled globally. The library is pinned at version 1.35 because later versions read system files at
+// program startup, which adds half a millisecond to every command.
 package metrics

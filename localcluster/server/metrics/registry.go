@@ -25,7 +25,7 @@ const (
 // Sample is a metric value or summary, named as in Apache ZooKeeper.
 type Sample struct {
 	Name   string
-	Key    string // label that distinguishes samples with the same name, which must be adjacent
+	Key    string // value of the "key" label, or ""; samples with the same Name must be adjacent
 	Kind   Kind
 	Value  float64 // set for a gauge or counter
 	Whole  bool    // the value is always an integer
@@ -47,8 +47,8 @@ func NewRegistry(collect func() []Sample) *Registry {
 	return r
 }
 
-// Write writes all samples and the metrics of the process in the text format of Prometheus. The caller checks
-// w for errors.
+// Write writes all samples, followed by the process metrics, in the Prometheus text format. It ignores write
+// errors.
 func (r *Registry) Write(w io.Writer) {
 	r.set.WritePrometheus(w)
 	lib.WriteProcessMetrics(w)

@@ -20,7 +20,7 @@ type Summary struct {
 	buckets       [numBuckets]atomic.Int64
 }
 
-// bucket returns the number of the bucket of n nanoseconds.
+// bucketIndex returns the index of the histogram bucket for a duration of n nanoseconds.
 func bucket(n int64) int {
 	u := uint64(n)
 	if u < 1<<subBits {
@@ -30,7 +30,7 @@ func bucket(n int64) int {
 	return shift<<subBits + int(u>>shift)
 }
 
-// middle returns the nanoseconds in the middle of a bucket.
+// bucketMidpoint returns the midpoint of the range of bucket b, in nanoseconds.
 func middle(b int) int64 {
 	if b < 2<<subBits {
 		return int64(b)
@@ -61,7 +61,7 @@ func (s *Summary) Reset() {
 	s.max.Store(0)
 }
 
-// Digest returns a copy of the present values.
+// Digest returns a snapshot of the histogram.
 func (s *Summary) Digest() *Digest {
 	d := &Digest{Sum: time.Duration(s.sum.Load()), Min: time.Duration(s.min.Load()), Max: time.Duration(s.max.Load())}
 	for i := range s.buckets {
@@ -72,14 +72,14 @@ func (s *Summary) Digest() *Digest {
 	return d
 }
 
-// Digest is the content of a [Summary] at one moment.
+// Digest is a point-in-time snapshot of a [Summary].
 type Digest struct {
 	Count         int64
 	Sum, Min, Max time.Duration // 0 if Count is 0
 	buckets       [numBuckets]int64
 }
 
-// Average returns the mean, or 0 without values.
+// Average returns the mean duration, or 0 if the digest is empty.
 func (d *Digest) Average() time.Duration {
 	if d.Count == 0 {
 		return 0
@@ -87,8 +87,8 @@ func (d *Digest) Average() time.Duration {
 	return time.Duration(int64(d.Sum) / d.Count)
 }
 
-// Quantile returns the value below which the fraction q of all values lies, with an error of at most 1/16. It
-// returns false without values.
+// Quantile returns the q-quantile, with a relative error of at most 1/16. It returns false if the digest is
+// empty.
 func (d *Digest) Quantile(q float64) (time.Duration, bool) {
 	if d.Count == 0 {
 		return 0, false

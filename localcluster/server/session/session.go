@@ -78,8 +78,8 @@ func (c *Clock) Reset() {
 // Len returns the number of sessions.
 func (c *Clock) Len() int { return len(c.byID) }
 
-// Expired returns the sessions with a deadline at or before now. It returns each only once, until it is touched
-// or added again.
+// Expired returns the IDs of the sessions whose deadline is at or before now. A session is not returned a
+// second time unless it is touched or added again.
 func (c *Clock) Expired(now time.Time) []int64 {
 	var ids []int64
 	for len(c.due) > 0 && !c.due[0].queued.After(now) {
@@ -103,7 +103,7 @@ func (c *Clock) Next() (time.Time, bool) {
 	return c.due[0].queued, true
 }
 
-// queue is a heap of entries, ordered by queued.
+// deadlineHeap is a min-heap of sessions, ordered by heapDeadline.
 type queue []*entry
 
 func (q queue) Len() int           { return len(q) }

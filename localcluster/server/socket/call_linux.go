@@ -5,8 +5,9 @@ import (
 	"unsafe"
 )
 
-// The sockets are non-blocking, so these calls bypass Go's scheduler. It would wake a thread in case the call
-// blocks, which costs more than the call.
+// The sockets are non-blocking, so these functions use RawSyscall, which does not notify Go's scheduler. With
+// Syscall, the runtime may wake another thread in case the call blocks, which costs more than the call
+// itself.
 
 func read(fd uintptr, b []byte) (int, error) { return call(syscall.SYS_READ, fd, b) }
 

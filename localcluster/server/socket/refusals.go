@@ -12,7 +12,8 @@ import (
 // RefusalEvery is the minimum interval between two log lines with the same reason for the same host.
 const RefusalEvery = time.Minute
 
-// maxReasons limits the number of remembered reasons, and of log lines in RefusalEvery.
+// maxReasons limits the number of remembered pairs of host and reason. It therefore also limits the number of
+// log lines per RefusalEvery interval.
 const maxReasons = 100
 
 // Refusals is a rate-limited logger for rejected connections.
@@ -34,6 +35,7 @@ func (r *Refusals) Log(addr net.Addr, err error) {
 	}
 }
 
+// isNew reports whether the rate limit allows logging reason, and records the time if so.
 func (r *Refusals) isNew(reason string, now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

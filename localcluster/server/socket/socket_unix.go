@@ -20,7 +20,7 @@ func TryWriter(nc net.Conn) func([]byte) (int, error) {
 	return func(b []byte) (n int, err error) {
 		cerr := rc.Write(func(fd uintptr) bool {
 			n, err = write(fd, b)
-			return true // one attempt
+			return true // do not wait for the socket to become writable
 		})
 		switch {
 		case cerr != nil:
@@ -84,7 +84,7 @@ func (r *reader) tryRead(fd uintptr) bool {
 	}
 }
 
-// rawConn returns nil if nc is not a socket.
+// rawConn returns the raw connection underlying nc, or nil if nc is not a plain socket.
 func rawConn(nc net.Conn) syscall.RawConn {
 	sc, ok := nc.(syscall.Conn)
 	if !ok {

@@ -22,9 +22,9 @@ const (
 
 // aclTable interns ACLs with reference counting, because most znodes share a handful of ACLs.
 type aclTable struct {
-	ids  map[string]int32 // index into all, keyed by the encoded ACL
+	ids  map[string]int32 // index into entries, keyed by the encoded ACL
 	all  []*Guard
-	free []int32 // unused indices of all
+	free []int32 // unused indices in entries
 }
 
 // Guard is a decoded ACL. The pointer remains valid after its znode is deleted, unlike the ACL's table index,
@@ -65,7 +65,7 @@ func (a *aclTable) acquire(raw, who []byte, rules Rules) (int32, bool) {
 	return a.add(key, list), true
 }
 
-// add adds an ACL to the table.
+// add stores a new ACL with one reference and returns its index. key is the encoded form of list.
 func (a *aclTable) add(key string, list []wire.ACL) int32 {
 	id := int32(len(a.all))
 	if k := len(a.free); k > 0 {
@@ -94,7 +94,7 @@ func (a *aclTable) set(id int32, key string, list []wire.ACL) {
 // addRef adds a reference.
 func (a *aclTable) addRef(id int32) { a.all[id].refs++ }
 
-// String returns the list for messages.
+// String formats the ACL entries.
 func (e *Guard) String() string { return fmt.Sprint(e.list) }
 
 // release removes a reference.
@@ -120,7 +120,8 @@ func (t *Tree) Allowed(n *Node, perm wire.Perm, who []byte) bool {
 
 func (t *Tree) aclOf(n *Node) *Guard { return t.acls.all[n.acl] }
 
-// Permits is [Tree.Allowed] for znodes with this ACL.
+// Permits reports whether this ACL grants a client at least one of the permissions in perm. The who argument
+// contains the client's encoded [wire.Identities].
 func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 	if e.anyone&perm != 0 {
 		return true
@@ -139,7 +140,7 @@ func (e *Guard) Permits(perm wire.Perm, who []byte) bool {
 	})
 }
 
-// txnAllowed is Allowed for a transaction.
+// txnAllowed is like [Tree.Allowed] for the client that sent txn. It always returns true under RuleSkipACL.
 func (t *Tree) txnAllowed(txn *Txn, n *Node, perm wire.Perm) bool {
 	return txn.Rules&RuleSkipACL != 0 || t.Allowed(n, perm, txn.Who)
 }

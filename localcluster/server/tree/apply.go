@@ -6,12 +6,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Txn is one transaction: a client's write, or a change of a session.
+// Txn is one transaction in the replicated log: a client's write, the creation or move of a session, or a
+// server's own action, such as expiring a session.
 type Txn struct {
 	Term    uint64 // Raft term of the proposal; the upper 32 bits of the zxid
 	Time    int64  // the leader's clock, in Unix milliseconds
 	Session int64
-	Conn    uint64 // nonce of the client's connection; 0 for server-initiated transactions
+	Conn    uint64 // unique ID (nonce) of the client's connection; 0 for server-initiated transactions
 	Seq     uint32 // sequence number of this write on the connection, starting at 1
 	Op      wire.Op
 	Rules   Rules
@@ -273,7 +274,8 @@ func (t *Tree) attach(txn *Txn, res *Result) {
 	s.Conn, s.seq = txn.Conn, 0
 }
 
-// expire closes a session, unless its client has resumed it on another connection since the leader proposed this.
+// expireSession closes a session that has timed out. txn.Body identifies the connection that owned the
+// session when the expiry was proposed. If the client has reconnected since then, the session is kept.
 func (t *Tree) expire(txn *Txn, res *Result) {
 	s := t.sessions[txn.Session]
 	switch {

@@ -14,8 +14,9 @@ const (
 	digestScheme = "digest"
 )
 
-// normalizeACL returns an ACL in the form in which a znode stores it, without duplicates, and whether it is valid.
-// It is invalid if it is empty, has an unknown scheme, or has the scheme auth without a login.
+// normalizeACL removes duplicate entries and replaces each "auth" entry with the client's authenticated
+// identities, which are encoded in who. It returns false if the ACL is empty, has an invalid entry, or uses
+// "auth" although the client has not authenticated.
 func normalizeACL(list []wire.ACL, who []byte, rules Rules) ([]wire.ACL, bool) {
 	var kept []wire.ACL
 	seen := make(map[wire.ACL]bool)
@@ -62,7 +63,7 @@ func validACLEntry(a wire.ACL, rules Rules) bool {
 	case "ip":
 		_, ok := parseNetwork(a.ID)
 		return ok
-	case digestScheme: // Java's String.split drops trailing empty fields
+	case digestScheme: // user:hash; Apache ZooKeeper ignores trailing colons, because Java's String.split does
 		return strings.Count(strings.TrimRight(a.ID, ":"), ":") == 1
 	case "sasl":
 		return rules&RuleSASL != 0 && saslName(a.ID)

@@ -10,17 +10,18 @@ import (
 // format. The top byte of a real session ID is a server ID.
 const (
 	container int64 = -1 << 63
-	ttlOwner  int64 = -1 << 56 // plus the TTL in milliseconds
+	ttlOwner  int64 = -1 << 56 // the low bits hold the TTL in milliseconds
 	maxTTL    int64 = 1<<40 - 1
 )
 
 // isCollected reports whether owner marks a container or TTL znode, which the leader garbage-collects.
 func isCollected(owner int64) bool { return owner == container || owner>>56 == -1 }
 
-// isSession reports whether an owner is a session.
+// isEphemeralOwner reports whether owner is a session ID, which means that the znode is ephemeral.
 func isSession(owner int64) bool { return owner != 0 && !isCollected(owner) }
 
-// ownerForFlags checks the flags of a create request in the order of Apache ZooKeeper, and returns the owner of the znode.
+// ownerForFlags validates the flags and TTL of a create request and returns the new znode's ephemeralOwner
+// value. The checks run in the same order as in Apache ZooKeeper, so that the error codes match.
 func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, code wire.Code) {
 	isTTL, known := parseTTLFlags(flags)
 	switch {
@@ -31,7 +32,7 @@ func ownerForFlags(txn *Txn, op wire.Op, flags int32, ttl int64) (owner int64, c
 	case isTTL && (op != wire.OpCreateTTL || ttl <= 0 || ttl > maxTTL), !isTTL && op == wire.OpCreateTTL:
 		return 0, wire.CodeBadArguments
 	}
-	// The operation decides the kind of the znode. The flag for a container has no effect in another operation.
+	// The opcode determines whether the znode is a container or has a TTL. FlagContainer alone has no effect.
 	switch {
 	case op == wire.OpCreateTTL:
 		return ttlOwner | ttl, wire.CodeOK
@@ -94,7 +95,8 @@ func (n *Node) Collect() []byte {
 	return wire.AppendInt64(wire.AppendInt64(wire.AppendInt64(wire.AppendString(nil, n.path), n.czxid), n.mzxid), n.pzxid)
 }
 
-// collect deletes a container or a znode that has outlived its TTL. No client waits for the result.
+// deleteCollectable applies a transaction built by [Node.Collect]. It deletes the empty container or expired
+// TTL znode, unless the znode has changed since then.
 func (t *Tree) collect(txn *Txn, res *Result) {
 	d := wire.NewDecoder(txn.Body)
 	n := t.Node(d.String())

@@ -14,9 +14,12 @@ func (t *Tree) AllEphemerals() map[int64][]string {
 // SessionCount returns the number of sessions.
 func (t *Tree) SessionCount() int { return len(t.sessions) }
 
-// Succeed prepares t, which was loaded from a snapshot, to be the successor of old. t keeps its own znodes
-// and sessions, takes over old's membership, and continues with a zxid higher than either tree's. A session
-// that exists in both trees gets its password from old, because the snapshot may omit passwords.
+// Succeed prepares t, which was loaded from a snapshot, to replace old; the name means "become the successor
+// of". t keeps its own znodes and sessions and takes over old's membership. Later transactions get zxids
+// higher than any in either tree.
+//
+// A session that exists in both trees gets its password from old. If the snapshot omits passwords, only such
+// sessions can be resumed.
 func (t *Tree) Succeed(old *Tree, term uint64) {
 	t.zxid = max(t.zxid, old.nextZxid(term))
 	t.members = old.members

@@ -70,14 +70,16 @@ func (t *Tree) loadSession(d *wire.Decoder) bool {
 	return true
 }
 
-// loader rebuilds the tree from the znodes of a snapshot. They come in any order, and some come twice.
+// loader rebuilds the tree from a snapshot. Znodes that changed while the snapshot was being written may
+// appear twice, or after their children.
 type loader struct {
 	t     *Tree
 	acls  map[int32]int32 // maps the snapshot's ACL indices to this tree's
-	early []*Node         // znodes that came before their parents
+	early []*Node         // znodes that were read before their parents
 }
 
-// acl reads an ACL. No znode uses it yet.
+// readACL adds an ACL record to the tree's ACL table and reports whether the record is valid. The loader
+// holds a reference to the ACL until finish.
 func (l *loader) acl(d *wire.Decoder) bool {
 	id := d.Int32()
 	raw := string(d.Rest())
@@ -93,6 +95,7 @@ func (l *loader) acl(d *wire.Decoder) bool {
 	return true
 }
 
+// node decodes a znode record and reports whether it is valid.
 func (l *loader) node(d *wire.Decoder) bool {
 	t := l.t
 	n := &Node{path: d.String(), data: clone(d.Bytes())}
@@ -115,7 +118,8 @@ func (l *loader) node(d *wire.Decoder) bool {
 	return true
 }
 
-// insert adds a znode below a known parent. A znode that comes twice is the same both times.
+// insert adds a znode whose parent is already in the tree. It skips a duplicate, because both copies are
+// identical.
 func (l *loader) insert(n *Node) {
 	if l.t.Node(n.path) == nil {
 		l.t.acls.addRef(n.acl)
@@ -123,7 +127,7 @@ func (l *loader) insert(n *Node) {
 	}
 }
 
-// end adds the znodes that came before their parents, and finds the quotas.
+// finish inserts the znodes that were read before their parents, and rebuilds the quota table.
 func (l *loader) end() error {
 	slices.SortStableFunc(l.early, func(a, b *Node) int { return strings.Compare(a.path, b.path) }) // a parent sorts before its children
 	for _, n := range l.early {
@@ -136,7 +140,7 @@ func (l *loader) end() error {
 		return fmt.Errorf("%w: no root", ErrSnapshot)
 	}
 	for _, acl := range l.acls {
-		l.t.acls.release(acl) // drop the reference taken by loader.acl
+		l.t.acls.release(acl) // drop the reference taken by readACL
 	}
 	l.t.findQuotas()
 	return nil

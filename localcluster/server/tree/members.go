@@ -18,15 +18,16 @@ type Member struct {
 	Addr     string // host:port for the other servers
 	Observer bool
 
-	// Election is host:port; only the port is shown. The embedded server has no election port. If it is empty, the
-	// client port is shown in its place, since programs that parse the line expect two different ports.
+	// Election is the leader election host:port. The embedded server does not use it, and only shows its port
+	// in /zookeeper/config. If Election is empty, the client port is shown instead, because programs that
+	// parse the line expect the quorum and election ports to differ.
 	Election string
 	// Client is the plaintext client host:port, followed by ";" and the TLS host:port. Either part may be
 	// absent.
 	Client string
 }
 
-// line returns the value of "server.N=".
+// configLine returns the text that follows "server.N=" for this member in /zookeeper/config.
 func (m Member) line() string {
 	role := "participant"
 	election := m.Election
@@ -111,15 +112,16 @@ func parseID(s string) (uint64, error) {
 	return uint64(n), nil
 }
 
-// isSupported reports whether this program supports the ids of all servers.
+// allIDsSupported reports whether no member's ID exceeds maxMemberID.
 func isSupported(ms []Member) bool {
 	return !slices.ContainsFunc(ms, func(m Member) bool { return m.ID > maxMemberID })
 }
 
-// maxMemberID is the largest server id. It becomes the top byte of session ids, in which 255 marks TTL znodes.
+// maxMemberID is the largest server ID. The server ID is the top byte of a session ID, and ZooKeeper reserves
+// a top byte of 255 in ephemeralOwner to mark TTL znodes.
 const maxMemberID = 254
 
-// split splits a list and drops spaces and empty elements.
+// splitTrimmed splits s at sep, trims white space from each element, and drops empty elements.
 func split(s, sep string) []string {
 	all := strings.Split(s, sep)
 	for i := range all {
@@ -163,9 +165,12 @@ func applyIncremental(now []Member, joining, leaving string) ([]Member, error) {
 	return sorted(next), nil
 }
 
-// parseFullMembership parses a complete membership, given as properties separated by commas or newlines.
-// Having fewer than minVoters voters counts as a parse error if the list contains observers or minVoters is
-// 1.
+// parseFullMembership parses the member list of a non-incremental reconfig: server.N lines separated by
+// commas or newlines.
+//
+// The error code for too few voters depends on the case. If the list contains observers or minVoters is 1,
+// this function fails and the client gets MarshallingError. Otherwise the caller rejects the list with
+// BadArguments.
 func parseFullMembership(s string, minVoters int) ([]Member, error) {
 	var next []Member
 	for _, prop := range split(strings.ReplaceAll(s, ",", "\n"), "\n") {

@@ -8,8 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// create creates a znode. Its checks come in the order of Apache ZooKeeper: kind, form of the path, ACL, parent
-// and its permissions, characters of the path, existing znode, kind of the parent, quota.
+// create creates a znode. To return the same error codes as Apache ZooKeeper, it runs its checks in the same
+// order: flags, basic path syntax, ACL, the parent's existence and permissions, full path syntax, an existing
+// znode, an ephemeral parent, and quota.
 func (t *Tree) create(txn *Txn, op wire.Op, d *wire.Decoder, res *Result, out *wire.MultiResult) wire.Code {
 	path, data := d.String(), d.Bytes()
 	raw := d.Rest()
@@ -104,11 +105,11 @@ func (t *Tree) afterCreate(n *Node, res *Result) {
 	res.Changes = append(res.Changes, Change{wire.EventNodeCreated, n.path, t.aclOf(n), t.aclOf(n.parent)})
 }
 
-// formatSequence formats a sequence number for the name of a znode.
+// formatSequence formats the suffix of a sequential znode, like fmt.Sprintf("%010d", n).
 func formatSequence(n int32) string {
 	var b [11]byte
 	s := strconv.AppendInt(b[:0], int64(n), 10)
-	if len(s) >= 10 || n < 0 { // already ten characters, or negative after an overflow and padded after the sign
+	if len(s) >= 10 || n < 0 { // the counter is negative after an overflow, and the zeros then follow the sign
 		if pad := 10 - len(s); pad > 0 {
 			return "-" + strings.Repeat("0", pad) + string(s[1:])
 		}
@@ -117,8 +118,8 @@ func formatSequence(n int32) string {
 	return "0000000000"[:10-len(s)] + string(s)
 }
 
-// delete removes a znode without children. Permissions are checked before its existence, and the version before
-// the children.
+// delete applies a delete request. The order of its checks determines the error code: NoAuth takes precedence
+// over NoNode, and BadVersion over NotEmpty.
 func (t *Tree) delete(txn *Txn, d *wire.Decoder, res *Result) wire.Code {
 	var r wire.DeleteRequest
 	r.Decode(d)

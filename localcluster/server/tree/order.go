@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 )
 
-// Apache ZooKeeper keeps the names of children in a Java HashSet and lists them in the order of its buckets. The
-// order does not change while the children stay the same, and it is the same on all servers.
+// Apache ZooKeeper stores child names in a Java HashSet and lists them in bucket order. This file emulates
+// that order, so that clients see the same listings. The order is stable while the children stay the same.
 
 // initialBuckets is the initial capacity of the emulated HashSet.
 const initialBuckets = 8
@@ -38,7 +38,7 @@ func (n *Node) Children() iter.Seq[string] {
 		if len(n.children) == 0 { // fast path, because most znodes in a recursive listing are leaves
 			return
 		}
-		var few [fewChildren]hashedChild // this array escapes to the heap
+		var few [fewChildren]hashedChild // storage for small listings; it escapes to the heap, so it is declared after the fast path
 		all := few[:0]
 		if len(n.children) > len(few) {
 			all = make([]hashedChild, 0, len(n.children))

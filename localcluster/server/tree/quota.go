@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// A quota of /a consists of two znodes: quotaRoot + "/a/zookeeper_limits" holds the limits for /a and all znodes
-// below it, and ".../zookeeper_stats" the present usage, which the servers update.
+// A quota on the subtree /a is stored in two znodes. /zookeeper/quota/a/zookeeper_limits holds the limits,
+// and /zookeeper/quota/a/zookeeper_stats holds the current usage, which the servers keep up to date.
 const (
 	quotaRoot  = "/zookeeper/quota"
 	limitsName = "zookeeper_limits"
@@ -23,7 +23,7 @@ func parseQuotaData(data []byte) quotaData {
 	t := make(quotaData)
 	for _, pair := range strings.FieldsFunc(string(data), func(r rune) bool { return r == ',' || r == ';' }) {
 		key, value, _ := strings.Cut(pair, "=")
-		value, _, _ = strings.Cut(value, "=") // "bytes=5=" ends in = for old readers
+		value, _, _ = strings.Cut(value, "=") // the second "=" in "bytes=5=" only terminates the value for older parsers
 		if n, err := strconv.ParseInt(value, 10, 64); err == nil {
 			t[key] = n
 		}
@@ -120,7 +120,7 @@ func (n *Node) subtreeSize() (count, bytes int64) {
 	return count, bytes
 }
 
-// charge adds to the usage of the quota that applies to path.
+// addQuotaUsage adds bytes and count, which may be negative, to the usage of the quota that covers path.
 func (t *Tree) charge(path string, bytes, count int64) {
 	if len(t.quotas)+len(t.quotaUpdates) == 0 {
 		return
@@ -138,7 +138,7 @@ func (t *Tree) charge(path string, bytes, count int64) {
 	})
 }
 
-// storeUsage stores a new usage. The Stat of the znode does not change.
+// storeUsage writes the quota usage to the zookeeper_stats znode n, without changing its version or mzxid.
 func (t *Tree) storeUsage(n *Node, now quotaData) {
 	if t.Node(n.path) != n { // deleted by the same multi
 		return
@@ -149,8 +149,9 @@ func (t *Tree) storeUsage(n *Node, now quotaData) {
 	t.dataSize += int64(len(n.data) - old)
 }
 
-// exceedsHardLimit reports whether a change is refused because it exceeds a hard limit. A soft limit only adds a warning to
-// res.
+// exceedsHardLimit reports whether a write that adds the given bytes and znodes at path must be rejected
+// because of a hard quota. If the exceeded limit is soft, or quotas are not enforced, it only stores a
+// warning in res.Over.
 func (t *Tree) exceedsHardLimit(txn *Txn, path string, bytes, count int64, res *Result) bool {
 	p := t.quotaOf(path)
 	if p == "" {

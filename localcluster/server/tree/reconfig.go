@@ -14,7 +14,7 @@ const ConfigPath = "/zookeeper/config"
 // that all servers apply it in the same way.
 type ReconfigRules struct {
 	Enabled bool // reconfigEnabled
-	Alone   bool // standaloneEnabled is false: one voter is an ensemble
+	Alone   bool // standaloneEnabled=false, which allows a reconfig to leave a single voter
 }
 
 // Append encodes the rules.
@@ -35,7 +35,7 @@ type pendingReconfig struct {
 // it is the first zxid of epoch 1. Without reconfigEnabled, the version is 0.
 const firstVersion = 1 << 32
 
-// SetMembers is [Tree.Found] for a server without reconfigEnabled.
+// SetMembers sets the initial members on a server without reconfigEnabled. See [Tree.Found].
 func (t *Tree) SetMembers(ms []Member) { t.Found(ms, false) }
 
 // Found bootstraps (founds) the ensemble by setting its initial members. Call it before applying any
@@ -46,8 +46,8 @@ func (t *Tree) Found(ms []Member, reconfigEnabled bool) {
 	if n == nil || len(ms) == 0 {
 		return
 	}
-	// The version that clients see depends on the settings of this server. So configVersion, which must be the
-	// same on all servers, stays 0.
+	// The initial version that clients see depends on this server's reconfigEnabled setting. It is not stored
+	// in t.configVersion, which must be identical on all servers.
 	if reconfigEnabled {
 		n.mzxid = firstVersion
 	}
@@ -162,7 +162,8 @@ func (t *Tree) MembersAre(term uint64, now []Member, res *Result) (conn uint64) 
 	return p.conn
 }
 
-// updateConfigNode updates /zookeeper/config to the members as of the present transaction.
+// updateConfigNode makes members the current membership and writes it to /zookeeper/config, with the current
+// zxid as the configuration version.
 func (t *Tree) updateConfigNode(members []Member, time int64, res *Result) {
 	n := t.Node(ConfigPath)
 	t.save(n)

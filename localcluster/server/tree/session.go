@@ -13,7 +13,7 @@ type Session struct {
 	ID       int64
 	Timeout  int32 // milliseconds
 	Password [wire.PasswordLen]byte
-	Conn     uint64 // nonce of the connection that owns it
+	Conn     uint64 // unique ID of the connection that owns the session
 	seq      uint32 // sequence number of that connection's last write
 }
 

@@ -11,16 +11,18 @@ import (
 )
 
 const (
-	magic   = "zooctl tree" // not advice: the first bytes of a snapshot
+	magic   = "zooctl tree" // not advice: this text identifies the file format and is never shown
 	version = 3
-	// maxRecord limits one record of a snapshot, in bytes. The path and data of a znode fit into one frame.
+	// maxRecord is the size limit for one snapshot record, in bytes. A znode's path and data must fit into
+	// one record.
 	maxRecord = 64 << 20
 	// WriteTo calls yield after every chunkSize znodes or chunkBytes bytes.
 	chunkSize  = 512
 	chunkBytes = 128 << 10
 )
 
-// The kinds of records, in this order. Each record has its own frame.
+// Snapshot record types. Each record is a length-prefixed frame. Except for recConfig, the types appear in a
+// snapshot in the order listed.
 const (
 	recHead byte = iota + 1
 	recSession
@@ -30,7 +32,7 @@ const (
 	recConfig // written directly after recHead
 )
 
-func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // made once by the library
+func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) } // hash/crc32 caches the table
 
 // Snapshot is a copy-on-write view of the tree at one point in time. Until it is written or closed, it
 // retains the old state of every znode that changes, so do not keep it open for long.
@@ -101,9 +103,9 @@ func (t *Tree) save(n *Node) {
 	n.gen = t.gen
 }
 
-// WriteTo writes the snapshot and closes it. The caller holds the lock that keeps entries from being applied.
-// WriteTo calls yield every few hundred znodes, which may release that lock for a moment. A znode that changes
-// after it was written is written again, in its old state.
+// WriteTo writes the snapshot to w and closes the snapshot. The caller must hold a lock that prevents changes
+// to the tree. WriteTo calls yield every few hundred znodes, and yield may release that lock briefly. A znode
+// that changes after it was written appears twice, both times with its state at the time of the snapshot.
 func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	defer s.Close()
 	out := &recordWriter{w: w}
@@ -126,7 +128,7 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 		out.end()
 	}
 	s.write(out, s.t.root, yield)
-	for i := 0; i < len(s.saved); i++ { //nolint:intrange // yield lets it grow
+	for i := 0; i < len(s.saved); i++ { //nolint:intrange // s.saved can grow during yield
 		out.node(s.saved[i])
 		out.yieldPeriodically(yield)
 	}
@@ -136,8 +138,9 @@ func (s *Snapshot) WriteTo(w io.Writer, yield func()) error {
 	return out.err
 }
 
-// write writes a subtree. Znodes may change meanwhile: the old image of a changed or deleted znode is saved, and
-// new znodes are no part of the snapshot.
+// writeSubtree writes the znodes at and below n that are unchanged since the snapshot was taken. The tree may
+// change during yield. The old state of changed and deleted znodes is kept in s.saved, which WriteTo writes
+// afterwards.
 func (s *Snapshot) write(out *recordWriter, n *Node, yield func()) {
 	if n.gen < s.gen {
 		out.node(savedNode{n.path, n.data, n.acl, n.nodeMeta})
@@ -160,8 +163,8 @@ type recordWriter struct {
 	nodes, bytes int // written since the last yield
 }
 
-// yieldPeriodically calls yield after each chunk. Holding the tree lock for longer would block the applying
-// goroutine, and with it the leader's heartbeats.
+// yieldPeriodically calls yield after each chunk, so that the caller can release the tree lock. Holding the
+// lock for longer would block the Raft loop, which applies writes and also sends the leader's heartbeats.
 func (o *recordWriter) yieldPeriodically(yield func()) {
 	if o.nodes >= chunkSize || o.bytes >= chunkBytes {
 		o.nodes, o.bytes = 0, 0

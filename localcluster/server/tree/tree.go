@@ -23,7 +23,7 @@ type Tree struct {
 	configVersion int64            // zxid of the last change of members, or 0
 	pending       *pendingReconfig // the reconfig that is under way, or nil
 
-	gen   uint64 // counts the snapshots taken
+	gen   uint64 // incremented by each snapshot, for copy-on-write
 	snaps []*Snapshot
 
 	inMulti       bool     // a multi is being applied
@@ -42,7 +42,7 @@ type Node struct {
 	parent   *Node            // nil for the root
 	children map[string]*Node // by name; nil until there is one
 	nodeMeta
-	gen           uint64 // Tree.gen at the last change; only later snapshots need a copy
+	gen           uint64 // the tree's snapshotGeneration when this znode last changed; see saveForSnapshots
 	acl           int32  // index in the table of ACLs
 	peakChildren  int32  // maximum number of children so far
 	childrenAdded int32  // number of children ever added
@@ -155,14 +155,14 @@ func (t *Tree) Node(path string) *Node {
 	return n
 }
 
-// LastZxid returns the zxid of the last transaction that took one.
+// LastZxid returns the most recently assigned zxid.
 func (t *Tree) LastZxid() int64 { return t.zxid }
 
 // NodeCount returns the number of znodes as Apache ZooKeeper counts them. The root counts twice, as "" and
 // "/".
 func (t *Tree) NodeCount() int { return t.count + 1 }
 
-// DataSize returns the bytes of all paths and data.
+// DataSize returns the total size of all znode paths and data, in bytes.
 func (t *Tree) DataSize() int64 { return t.dataSize }
 
 // EphemeralCount returns the number of ephemeral znodes.
@@ -171,7 +171,7 @@ func (t *Tree) EphemeralCount() int { return t.ephCount }
 // Path returns the znode's path.
 func (n *Node) Path() string { return n.path }
 
-// Data returns the znode's data, or nil for null. It must not be changed.
+// Data returns the znode's data, which is nil if the client stored null. The caller must not modify it.
 func (n *Node) Data() []byte { return n.data }
 
 // NumChildren returns the number of children.

@@ -1,6 +1,7 @@
 package watch
 
-// List returns the paths with watches of one kind, and the watchers of each, in no order.
+// List returns the watchers of each path that has watches of kind k. The order of the watchers is
+// unspecified.
 func (t *Table[W]) List(k Kind) map[string][]W {
 	t.mu.Lock()
 	defer t.mu.Unlock()

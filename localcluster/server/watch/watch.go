@@ -28,7 +28,7 @@ const (
 	numKinds
 )
 
-// Mode is a set of modes in which a watcher watches one path.
+// Mode is a bit set of watch modes. A watcher can watch the same path in several modes at once.
 type Mode uint8
 
 // The modes.
@@ -91,9 +91,11 @@ func (t *Table[W]) Add(k Kind, m Mode, path string, w W) {
 	t.total++
 }
 
-// Fire handles one change. It removes the watches that match, except persistent ones, and calls send for each
-// watcher. A created or changed znode fires its data watches, a deleted one its data and child watches, with one
-// event for each watcher. A creation or deletion then fires the child watches of the parent.
+// Fire calls send for each watcher affected by a change to the znode at path, and removes the one-time
+// watches that fired.
+//
+// Creating or changing a znode fires its data watches. Deleting a znode fires its data and child watches,
+// with a single event per watcher. A creation or deletion then fires the parent's child watches.
 func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire.EventType, path string)) {
 	own := t.trigger(Data, path)
 	for _, w := range own {
@@ -126,7 +128,8 @@ func (t *Table[W]) Fire(typ wire.EventType, path string, send func(w W, typ wire
 
 func parent(path string) string { return path[:max(strings.LastIndexByte(path, '/'), 1)] }
 
-// trigger returns the watchers of a path, including recursive ones on paths above it, each once.
+// trigger returns the watchers to notify for path, without duplicates, and removes their one-time watches.
+// For data watches, it includes watchers with a recursive watch on an ancestor.
 func (t *Table[W]) trigger(k Kind, path string) []W {
 	t.mu.Lock()
 	defer t.mu.Unlock()

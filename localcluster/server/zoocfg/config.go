@@ -53,7 +53,7 @@ type Config struct {
 	ExtendedTypes bool // TTL znodes
 	ReadOnly      bool // readonlymode.enabled
 	NoSync        bool // forceSync=no
-	OldDates      bool // zooctl.oldDates: srvr and envi use the date format before 3.7
+	OldDates      bool // zooctl.oldDates: srvr and envi show the build date as ZooKeeper did before 3.7
 
 	ContainerInterval time.Duration
 	Text              string // content of the file
@@ -99,7 +99,7 @@ type Input struct {
 // Warning reports a key that has no effect.
 type Warning struct {
 	File string
-	Line int // 0 for a flag
+	Line int // 0 for a -D system property
 	Text string
 }
 
@@ -108,7 +108,7 @@ func (w Warning) String() string { return locationPrefix(w.File, w.Line) + w.Tex
 // Error describes why a configuration was rejected.
 type Error struct {
 	File   string
-	Line   int // 0 if no line is at fault
+	Line   int // 0 if the error does not concern a particular line
 	Reason string
 }
 
@@ -130,9 +130,9 @@ type parser struct {
 	cfg      Config
 	lines    map[string]int // line number of each key in the file
 	warnings []Warning
-	stores   struct{ key, trust string } // files that hold the passwords of the stores
+	stores   struct{ key, trust string } // paths of the password files for the key store and trust store
 	jaas     string
-	sasl     string // the section of the JAAS file
+	sasl     string // name of the JAAS section that lists the SASL users
 	fips     bool   // fips-mode=true
 	sessions struct{ min, max int }
 	clientAt struct{ host, secureHost string }

@@ -10,12 +10,12 @@ import (
 	"github.com/zooctl/zooctl/internal/auth/javaconf"
 )
 
-// source is where Apache ZooKeeper looks for a key.
+// keySource describes how a setting must be given for Apache ZooKeeper to read it.
 type source int
 
 const (
-	fileOnly source = iota // in the file, under this name
-	property               // in the file under this name, or as -Dzookeeper.NAME
+	fileOnly source = iota // only in zoo.cfg
+	property               // in zoo.cfg, or as -Dzookeeper.NAME
 	bareFlag               // as -DNAME only
 )
 
@@ -28,7 +28,8 @@ type key struct {
 	ignoreReason string
 }
 
-// lookUp finds a key.
+// lookUpKey returns the definition of the configuration key with the given name, and reports whether the key
+// is known.
 func lookUp(name string) (key, bool) {
 	for _, table := range [][]key{serverKeys, securityKeys, ignoredKeys} {
 		for _, k := range table {
@@ -45,7 +46,7 @@ func isMembership(name string) bool {
 	return strings.HasPrefix(name, "server.") || strings.HasPrefix(name, "group") || strings.HasPrefix(name, "weight")
 }
 
-// serverKeys configure how the server works.
+// serverKeys lists the supported settings that are not related to security.
 var serverKeys = []key{
 	{name: "tickTime", set: func(p *parser, v string) error { return parseMillis(&p.cfg.TickTime, v) }},
 	{name: "initLimit", set: func(p *parser, v string) error { return parseInt(&p.cfg.InitLimit, v) }},
@@ -86,7 +87,7 @@ var serverKeys = []key{
 	{name: "extendedTypesEnabled", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.ExtendedTypes, v) }},
 	{name: "enforceQuota", from: property, set: func(p *parser, v string) error { return parseJavaBool(&p.cfg.EnforceQuota, v) }},
 	{name: "forceSync", from: property, set: func(p *parser, v string) error {
-		p.cfg.NoSync = v == "no" // any other value leaves it on
+		p.cfg.NoSync = v == "no" // any other value keeps fsync enabled
 		return nil
 	}},
 	{name: "jute.maxbuffer", from: bareFlag, set: setMaxFrame},
@@ -100,7 +101,7 @@ var serverKeys = []key{
 
 const noQuorumSASL = "SASL between servers is not supported; they authenticate with a shared secret, see zooctl.secretFile"
 
-// securityKeys configure permissions and identities.
+// securityKeys lists the settings for TLS, authentication and authorization.
 var securityKeys = []key{
 	{name: "ssl.keyStore.location", from: property, set: func(p *parser, v string) error { return parseFileName(&p.cfg.TLS.Key.Location, v) }},
 	{name: "ssl.keyStore.type", from: property, set: func(p *parser, v string) error { return parseString(&p.cfg.TLS.Key.Type, v) }},
@@ -153,7 +154,7 @@ var securityKeys = []key{
 	{name: "letAnySaslUserDoX", from: property, set: reject("name the super user in DigestAuthenticationProvider.superDigest")},
 	{name: "IPAuthenticationProvider.usexforwardedfor", from: property, set: rejectIfTrue("the AdminServer's commands do not check the ip identity")},
 	{name: "skipACL", from: property, set: func(p *parser, v string) error {
-		p.cfg.SkipACL = v == "yes" // any other value leaves it off
+		p.cfg.SkipACL = v == "yes" // any other value keeps ACL checks enabled
 		return nil
 	}},
 	{name: "enforce.auth.enabled", from: property, set: rejectIfTrue("refusing sessions without an identity is not supported")},
@@ -226,7 +227,8 @@ func parseFileName(s *string, v string) error {
 	return parseString(s, v)
 }
 
-// parseStrictBool parses a boolean that Apache ZooKeeper validates.
+// parseStrictBool accepts only "true" or "false", in any case. It is used for the keys that Apache ZooKeeper
+// validates.
 func parseStrictBool(b *bool, v string) error {
 	switch strings.ToLower(v) {
 	case "true":
@@ -239,7 +241,8 @@ func parseStrictBool(b *bool, v string) error {
 	return nil
 }
 
-// parseJavaBool parses a boolean that is a system property in Java: everything but true is false.
+// parseJavaBool parses v like Java's Boolean.parseBoolean: any value other than "true", in any case, is
+// false.
 func parseJavaBool(b *bool, v string) error {
 	*b = strings.EqualFold(v, "true")
 	return nil
@@ -257,7 +260,7 @@ func setAdminInterval(p *parser, v string) error {
 		return err
 	}
 	if *d == 0 {
-		*d = -1 // no limit; 0 would be the default
+		*d = -1 // 0 means no limit in zoo.cfg, but would select the default in Admin.Interval
 	}
 	return nil
 }
@@ -269,6 +272,7 @@ func requireValue(v, want, why string) error {
 	return nil
 }
 
+// reject returns a setter for an unsupported key. It fails with the given explanation for every value.
 func reject(why string) func(*parser, string) error {
 	return func(*parser, string) error { return errors.New("refused: " + why) }
 }

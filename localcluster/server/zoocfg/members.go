@@ -16,7 +16,7 @@ type Member struct {
 	ID             int
 	Host           string
 	Port, Election int      // quorum and election ports
-	Client         *Address // nil if the line has none
+	Client         *Address // client address, or nil if the server.N line has none
 	Observer       bool
 }
 
@@ -61,7 +61,7 @@ func (p *parser) errorAtKey(key string, err error) error {
 	return &Error{File: p.in.Name, Line: p.lines[key], Reason: err.Error()}
 }
 
-// timeouts sets the limits of session timeouts.
+// resolveSessionTimeouts sets and validates the session timeout bounds, which default to 2 and 20 ticks.
 func (p *parser) timeouts() error {
 	bound := func(ms, ticks int) time.Duration {
 		if ms == -1 {
@@ -79,7 +79,7 @@ func (p *parser) timeouts() error {
 	return nil
 }
 
-// members determines the servers of the ensemble, and which of them this server is.
+// resolveMembers parses and validates the server.N lines, and identifies this server's line.
 func (p *parser) members() error {
 	for _, prop := range p.memberLines {
 		if !strings.HasPrefix(prop.Key, serverline.Prefix) {
@@ -151,7 +151,7 @@ func (p *parser) findSelf() error {
 		c.Observer = me.Observer
 	}
 	switch {
-	case me.Client == nil: // other servers do not need to know the clientPort of this one
+	case me.Client == nil: // the server.N line need not include a client address
 	case c.Client == nil:
 		c.Client = me.Client
 	case c.Client.Port != me.Client.Port || (c.Client.Host != "" && !isWildcard(c.Client.Host) && c.Client.Host != me.Client.Host):

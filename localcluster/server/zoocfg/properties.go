@@ -9,7 +9,7 @@ import (
 // Property is one key with its value.
 type Property struct {
 	Key, Value string
-	Line       int // line on which the property starts, from 1; 0 for a flag
+	Line       int // 1-based line on which the property starts; 0 for a -D system property
 }
 
 // Properties parses text like java.util.Properties, but returns every occurrence of a key; Java keeps the

@@ -59,7 +59,8 @@ func reasonOf(err error) string {
 	return err.Error()
 }
 
-// myid reads the id of this server. A standalone server needs no such file.
+// readServerID sets the server ID from Input.ID or, if that is 0, from the myid file. A missing file is not
+// an error here, because a standalone server does not need one.
 func (p *parser) myid() error {
 	if p.cfg.ID = p.in.ID; p.cfg.ID != 0 {
 		return nil
@@ -105,10 +106,10 @@ func (p *parser) passwords() error {
 	return nil
 }
 
-// serverSection is the usual section of a server in a JAAS file.
+// defaultJAASSection is the JAAS section that a server reads unless sasl.serverconfig is set.
 const serverSection = "Server"
 
-// users reads the names and passwords of SASL users.
+// readSASLUsers reads the names and passwords of SASL users from the JAAS file, if one is configured.
 func (p *parser) users() error {
 	if p.jaas == "" {
 		return nil

@@ -17,7 +17,7 @@ const (
 
 // checksum is CRC-32C of the salt, the header without its checksum, and the data.
 func checksum(salt uint64, head, data []byte) uint32 {
-	table := crc32.MakeTable(crc32.Castagnoli) // made once by the library
+	table := crc32.MakeTable(crc32.Castagnoli) // hash/crc32 caches the table
 	var b [8]byte
 	binary.LittleEndian.PutUint64(b[:], salt)
 	sum := crc32.Update(0, table, b[:])
@@ -64,7 +64,8 @@ func appendHeader(b []byte, salt, number, first uint64) []byte {
 	return binary.LittleEndian.AppendUint64(b, uint64(sum))
 }
 
-// parseHeader reads the header of a segment.
+// parseHeader decodes a segment header into the log's salt, the segment number and the number of the
+// segment's first record. ok is false if the header is truncated or corrupt.
 func parseHeader(seg []byte) (salt, number, first uint64, ok bool) {
 	if len(seg) < segmentHeaderLen {
 		return 0, 0, 0, false

@@ -6,10 +6,11 @@ import (
 	"os"
 )
 
-// replay reads the segments, oldest first, and leaves the last one open.
+// replay calls fn for each record in the named segment files, oldest first, and opens the last segment for
+// appending.
 func (l *Log) replay(names []string, fn func([]byte) error) error {
 	for i, name := range names {
-		seg, err := os.ReadFile(name) // the size of a segment is limited
+		seg, err := os.ReadFile(name) // segments are small enough to read into memory
 		if err != nil {
 			return err
 		}
@@ -27,7 +28,8 @@ func (l *Log) replay(names []string, fn func([]byte) error) error {
 	return nil
 }
 
-// checkSuccession checks that a segment follows the previous one.
+// checkAndAddSegment verifies that the header of seg continues the log without a gap, and adds the segment to
+// l.segments.
 func (l *Log) checkSuccession(name string, seg []byte) error {
 	salt, number, first, ok := parseHeader(seg)
 	if !ok {

@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// datasync waits until the data of f is on disk. The length of the file does not change, because reserve has set
-// it, so its metadata need no sync.
+// datasync flushes the data of f to disk with fdatasync. That is cheaper than fsync because segments are
+// preallocated, so a write does not normally change the file's size.
 func datasync(f *os.File) error {
 	for {
 		if err := unix.Fdatasync(int(f.Fd())); !errors.Is(err, unix.EINTR) {

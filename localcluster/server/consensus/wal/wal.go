@@ -105,8 +105,8 @@ func (l *Log) create() error {
 	return l.startSegment()
 }
 
-// Append writes data, which must not be empty, after the last record, and returns when it is on disk.
-// [Log.DropBefore] uses the tag.
+// Append adds a record to the log and returns when it is on disk. data must not be empty. tag is a number
+// chosen by the caller, such as a Raft index, by which [Log.DropBefore] finds obsolete records.
 func (l *Log) Append(data []byte, tag uint64) error {
 	if l.err != nil {
 		return l.err
@@ -193,7 +193,8 @@ func (l *Log) startSegment() error {
 	return SyncDir(l.dir)
 }
 
-// DropBefore deletes the segments in which all records have a lower tag. It never deletes the last segment.
+// DropBefore deletes segments from the start of the log for as long as all their records have tags less than
+// tag. It never deletes the last segment.
 func (l *Log) DropBefore(tag uint64) error {
 	for len(l.segments) > 1 && l.segments[0].tag < tag {
 		if err := atomicfile.RetryIfInUse(func() error { return os.Remove(l.name(l.segments[0].number)) }); err != nil {
@@ -214,6 +215,7 @@ func (l *Log) Close() error {
 	return err
 }
 
+// unfinishedPath returns the temporary path of a segment that is being created.
 func (l *Log) unfinishedPath() string { return filepath.Join(l.dir, "unfinished") }
 
 func (l *Log) name(number uint64) string {
