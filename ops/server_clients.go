@@ -14,7 +14,7 @@ import (
 )
 
 // ErrClientsUnavailable means that no server lists its clients.
-var ErrClientsUnavailable = errors.New("the servers do not tell the addresses of their clients")
+var ErrClientsUnavailable = errors.New("cannot get client addresses from any server")
 
 const clientsTimeout = 2 * time.Second // limit for each server
 

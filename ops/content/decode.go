@@ -14,7 +14,7 @@ import (
 )
 
 // ErrEncoding means that data is not in the expected compression format.
-var ErrEncoding = errors.New("cannot decompress it")
+var ErrEncoding = errors.New("cannot decompress the value")
 
 // MaxDecoded is the maximum length of a result of Decode, in bytes. A few compressed bytes can expand to
 // gigabytes.

@@ -59,7 +59,7 @@ func ParseCondition(text string) (Condition, error) {
 	case "!=":
 		c.holds = func(z Znode, k Kind) bool { return field(z, k) != operand }
 	case "!":
-		return bad("want != ")
+		return bad(`unknown operator "!": use "!="`)
 	case "~":
 		re, err := regexp.Compile(operand)
 		if err != nil {
@@ -116,11 +116,11 @@ func (c Condition) Check(opts Options) error {
 	case isEquality && isNumeric(c.field) && notNumber != nil:
 		return bad("%q is not a number", c.operand)
 	case c.field == "event" && (!slices.ContainsFunc(AllKinds(), fulfils) || (isEquality && !slices.Contains(AllKinds(), Kind(c.operand)))):
-		return bad("the events are created, changed, deleted, children, denied and gap")
+		return bad("valid event kinds are created, changed, deleted, children, denied and gap")
 	case c.field == "path" && !isEquality && c.op != "~":
 		return bad("paths cannot be compared numerically: use =, != or ~")
 	case c.field == "path" && c.op == "=" && !opts.includes(c.operand):
-		return bad("the watch reports no znode with this path; give the whole path, and -r for one below PATH")
+		return bad("the path is not being watched; specify an absolute path, and add -r to watch descendants")
 	}
 	return nil
 }
