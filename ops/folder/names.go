@@ -46,7 +46,7 @@ const solrValue = "zknode.data"
 // is escaped.
 const shortMark = "%~"
 
-// Name returns the file name of a znode, relative to the export directory. relPath is the znode's path relative
+// Name returns the file name of a znode, relative to the export directory. below is the znode's path relative
 // to the subtree root. The root itself has the path "" and the name ".".
 func Name(below string) string { return nameOn(runtime.GOOS, below) }
 

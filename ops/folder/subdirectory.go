@@ -100,7 +100,7 @@ func (f *Folder) inheritFrom(dir string, names []string) error {
 	return nil
 }
 
-// addSubtree merges the metadata that the enclosing export, outer, holds for one subtree. relPath is the
+// addSubtree merges the metadata that the enclosing export, outer, holds for one subtree. below is the
 // subtree's path within that export. ACLs and Meta already in l take precedence.
 func (l *metadata) addSubtree(outer *metadata, below string) {
 	copySubtree(l.acls, outer.acls, below)
