@@ -167,7 +167,7 @@ func edit(a *cli.App, cmd *cobra.Command, g *mutation.Gate, path string, seen op
 		return nil
 	case d.json && !json.Valid(data) && !a.Yes:
 		if !a.CanPrompt() {
-			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "--yes writes it all the same"}
+			return &cli.Failure{Op: "edit", Path: path, Err: errtext.New(content.ErrNotJSON, "the text is no longer valid JSON"), Hint: "use --yes to write it anyway"}
 		}
 		if err := a.Confirm(cmd.Context(), "The text is no longer valid JSON."); err != nil {
 			return err

@@ -61,7 +61,7 @@ func (c condition) addTo(filter *find.Filter, value string) error {
 	case c.add != nil:
 		return c.add(filter, value)
 	case value != "":
-		return fmt.Errorf("after ! it takes no value, got %q", value)
+		return fmt.Errorf("a negated switch takes no value, got %q", value)
 	}
 	c.set(filter)
 	return nil

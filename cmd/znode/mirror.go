@@ -85,7 +85,7 @@ Exit codes:
 			case argv != nil && m.dryRun:
 				return cli.UsageErrorf(cmd, "--dry-run takes no command")
 			case argv != nil && m.once:
-				return cli.UsageErrorf(cmd, "--once takes no command; put '&& CMD' after the line")
+				return cli.UsageErrorf(cmd, "--once cannot be used with a command; append '&& CMD' instead")
 			}
 			m.dir, m.argv, m.once = args[1], argv, m.once || m.dryRun
 			m.watch.Paths = []string{a.Path(args[0])}
@@ -245,7 +245,7 @@ func (m *fileMode) String() string { return strconv.FormatUint(uint64(*m), 8) }
 func (m *fileMode) Set(text string) error {
 	mode, err := strconv.ParseUint(text, 8, 9)
 	if err != nil || mode&0o400 == 0 {
-		return errors.New("not three octal digits that let the owner read, such as 644 or 640")
+		return errors.New("not an octal file mode with owner read permission, such as 644 or 640")
 	}
 	*m = fileMode(mode)
 	return nil

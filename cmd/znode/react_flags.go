@@ -35,7 +35,7 @@ func (r *reactFlags) validate(cmd *cobra.Command, argv []string) error {
 	case chosen > 1:
 		return cli.UsageErrorf(cmd, "--skip, --restart and --queue exclude each other")
 	case argv == nil && (chosen > 0 || f.Changed("retry")):
-		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry are for a command after --")
+		return cli.UsageErrorf(cmd, "--skip, --restart, --queue and --retry require a command after --")
 	case r.Retry < 0:
 		return cli.UsageErrorf(cmd, "--retry must not be negative")
 	case r.skip:

@@ -96,7 +96,7 @@ func setFields(cmd *cobra.Command, assignments []string) (func([]byte) ([]byte, 
 			return nil, operatorError(cmd, text, strings.TrimSuffix(name, operator), operator, value)
 		}
 		if strings.HasPrefix(value, "=") {
-			return nil, cli.UsageErrorf(cmd, `--field %s: one = sets a field; a string that begins with = takes quotes: '%s="%s"'`, text, name, value)
+			return nil, cli.UsageErrorf(cmd, `--field %s: use a single = to set a field; quote a value that begins with =: '%s="%s"'`, text, name, value)
 		}
 		field, err := content.ParseField(name)
 		if err != nil {
@@ -176,7 +176,7 @@ type valueBuffer struct {
 
 func (b *valueBuffer) Write(p []byte) (int, error) {
 	if b.err == nil && len(b.data)+len(p) > b.limit {
-		b.err = fmt.Errorf("%w: the command prints more than the %d bytes that a server takes; the znode is unchanged", ops.ErrTooLarge, b.limit)
+		b.err = fmt.Errorf("%w: the command prints more than the %d bytes that a server accepts; the znode is unchanged", ops.ErrTooLarge, b.limit)
 		b.onFull(b.err)
 	}
 	if b.err != nil {

@@ -50,7 +50,7 @@ func (i *importer) mapsOnlyIfNew(n Node) bool {
 func (i *importer) warnIfStaysOpen(n Node, old *Node) {
 	if !i.warnedOfUnmapped && old != nil && old.ACL != nil && isWorld(old.ACL) && i.mapsOnlyIfNew(n) {
 		i.warnedOfUnmapped = true
-		i.warn("%s stays open to every client: it exists and has no ACL in the source, so it keeps its own, which acl set changes", n.Path)
+		i.warn("%s stays open to every client: the source has no ACL for it, so the existing znode keeps its own ACL; use acl set to change it", n.Path)
 	}
 }
 

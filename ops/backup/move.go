@@ -27,7 +27,7 @@ type Move struct {
 // completely because of an ephemeral znode, an unreadable znode, or a hidden password hash.
 func NewMove(ctx context.Context, c *ops.Conn, path string, file io.ReadWriteSeeker, p Progress) (*Move, error) {
 	if path == "/" || c.IsReserved(path) {
-		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: it is the root, or belongs to the servers", ErrImmovable)}
+		return nil, &ops.Error{Op: "mv", Path: path, Err: fmt.Errorf("%w: it is the root or is reserved by ZooKeeper", ErrImmovable)}
 	}
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)

@@ -167,7 +167,7 @@ func (y *yamlLines) checkLine(line []byte) error {
 		*items += bytes.Count(line, []byte{mark})
 	}
 	if *items > y.maxItems {
-		return fmt.Errorf("%w: the record is longer than any znode", ops.ErrTooLarge)
+		return fmt.Errorf("%w: the record is too long to be a valid znode", ops.ErrTooLarge)
 	}
 	return nil
 }

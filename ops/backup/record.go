@@ -110,7 +110,7 @@ func (r *record) node(maxValue int) (Node, error) {
 	if r.Base64 != "" {
 		var err error
 		if n.Data, err = base64.StdEncoding.DecodeString(string(r.Base64)); err != nil || r.Data != "" {
-			return n, errors.New("data_b64 is not base64, or there is data as well")
+			return n, errors.New("data_b64 must be valid base64 and cannot be combined with data")
 		}
 	}
 	n.Null = r.Null && len(n.Data) == 0

@@ -22,7 +22,7 @@ type NameCollisionError struct {
 
 func (e *NameCollisionError) Error() string {
 	if e.Other == "" {
-		return "this file system takes the name for that of another file"
+		return "the name collides with another file on this file system"
 	}
 	return "this file system ignores case, and " + e.Other + " has the file"
 }

@@ -52,7 +52,7 @@ func (e *PasswordError) Hint() string {
 
 // ErrInvalidEntry reports an entry that parses but is unusable, because of an invalid ID or invalid
 // permissions. It wraps [ops.ErrInvalidACL].
-var ErrRefused = errtext.New(ops.ErrInvalidACL, "no server takes the entry")
+var ErrRefused = errtext.New(ops.ErrInvalidACL, "invalid ACL entry")
 
 // Parse parses one ACL entry. A password reference in a digest entry is left for [WithHash] to resolve.
 func Parse(text string) (wire.ACL, error) {

@@ -33,7 +33,7 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 	}
 	with, err := ops.ParseACL(parts[2])
 	if err != nil || with.Perms != wire.PermAll {
-		return errors.New("NEW is SCHEME:ID, and the permissions stay the same")
+		return errors.New("NEW must be SCHEME:ID without permissions, because each entry keeps its own")
 	}
 	if _, secret, _ := digestParts(with.Scheme + ":" + with.ID); with.Scheme != "digest" || !MayBeHash(secret) {
 		if with, err = Read(parts[2], passwords); err != nil {
@@ -49,7 +49,7 @@ func (m *Map) Add(text string, passwords Passwords, tally *selector.Tally) error
 	}
 	reason := "no ACL of the source has that identity"
 	if e, err := ops.ParseACL(parts[1]); err == nil && e.Scheme+":"+e.ID != parts[1] {
-		reason = "OLD is SCHEME:ID, without permissions"
+		reason = "OLD must be SCHEME:ID, without permissions"
 	}
 	*m = append(*m, replacement{old, with, tally.Add(fmt.Sprintf("--map-acl replaces nothing for %v: %s", old, reason))})
 	return nil

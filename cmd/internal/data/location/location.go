@@ -254,7 +254,7 @@ func (s Side) addValueHint(other Side, err error) error {
 func (e *Env) WarnOfQuotas(ctx context.Context, conn *ops.Conn, path string) {
 	quotas, err := conn.Quotas(ctx, path)
 	if errors.Is(err, ops.ErrNoAuth) { // the copy itself will report any other error
-		e.Notice("quotas are not copied, and this session may not read whether " + path + " has any")
+		e.Notice("quotas are not copied, and this session lacks permission to check whether " + path + " has any")
 	}
 	for _, q := range quotas {
 		e.Notice(copyQuota.With(q.Path))

@@ -57,7 +57,7 @@ func (p *aclPolicy) substitute(e wire.ACL) wire.ACL {
 func (p *aclPolicy) notices(super bool) (lines []string) {
 	switch {
 	case p.restricted > 0 && super:
-		lines = append(lines, "the ACLs of the seed are enforced; the identity of --super passes all of them")
+		lines = append(lines, "the ACLs of the seed are enforced; the --super identity bypasses them")
 	case p.restricted > 0:
 		lines = append(lines, "the ACLs of the seed are copied but not enforced: every client may read and write every znode; --super enforces them")
 	}

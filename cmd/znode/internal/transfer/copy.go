@@ -142,7 +142,7 @@ func copyToLocal(ctx context.Context, to location.Side, tree backup.Tree, opts b
 	}
 	WarnOfHiddenHashes(to.Notice, written)
 	if written.Denied > 0 {
-		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and those below", to.Path, mutation.Znodes(written.Denied)))
+		to.Notice(fmt.Sprintf("%s lacks %s that could not be read, and any descendants", to.Path, mutation.Znodes(written.Denied)))
 	}
 	if refreshed != nil {
 		return *refreshed, nil

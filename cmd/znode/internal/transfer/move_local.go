@@ -104,6 +104,6 @@ func (m *move) checkUnedited(n backup.Node) error {
 	if m.earlier.hasWritten(m.source.Root(), n) {
 		return nil
 	}
-	err := errtext.New(failure.ErrNotWritten, "%s has been edited there, and differs from the source", n.Path)
+	err := errtext.New(failure.ErrNotWritten, "%s was edited in the local copy and differs from the source", n.Path)
 	return m.to.Fail(m.to.Path, err, moveElsewhere)
 }
