@@ -46,7 +46,8 @@ func (c *barrierFlags) barrierPath(cmd *cobra.Command, path string) (string, err
 	return path, cli.CheckName(cmd, "--round", c.round, func(name string) { path = ops.Join(path, name) })
 }
 
-// listArrivalsOnTimeout calls enter, and prints the members that have arrived if it times out.
+// listArrivalsOnTimeout calls enter. If enter times out, it prints the members that have arrived at the
+// barrier.
 func listArrivalsOnTimeout(ctx context.Context, a *cli.App, conn *ops.Conn, path, id string, enter func() error) (err error) {
 	waitreason.Arrivals(ctx, conn, path, cmp.Or(recipelayout.ClientName(id), recipes.Who()), a.Notice, func() bool {
 		err = enter()

@@ -94,8 +94,9 @@ func runInBarrier(a *cli.App, cmd *cobra.Command, path string, n int, w cli.Wait
 	return o, err
 }
 
-// saveForeignReady saves the barrier's only child for undo if it is named "ready" and holds unrelated data. A
-// member would mistake it for a leftover of a crashed round and delete it.
+// backUpReadyZnode saves the barrier's only child in the undo journal if the child is named "ready" and holds
+// application data. Double barriers use that name for their start marker, so a member would mistake the znode
+// for a leftover of a crashed round and delete it.
 func saveForeignReady(ctx context.Context, a *cli.App, conn *ops.Conn, path string) error {
 	names, _, _ := conn.Children(ctx, path) // entering the barrier hits the same error and handles it
 	if !slices.Equal(names, []string{recipelayout.BarrierReady}) {

@@ -32,8 +32,8 @@ type counterValue struct {
 	Value int64  `json:"value"`
 }
 
-// counterCommand returns a command with the path of a counter as its first argument. f gets the other
-// arguments, which are numbers, and returns the value to print.
+// counterCommand sets up cmd as a command whose first argument is a counter's path. f receives the remaining
+// arguments as integers, and returns the value to print.
 func counterCommand(a *cli.App, cmd *cobra.Command, f func(ctx context.Context, conn *ops.Conn, k *counter.Counter, n []int64) (int64, error)) *cobra.Command {
 	format := formatValue(counter.Text)
 	spec.Add(cmd, spec.NegativeNumbers)

@@ -36,7 +36,7 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.Exits(exit.No), spec.CreatesNothing),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := a.Path(args[0])
-			var leader *election.Leader // kept across retries, so that its successor is not asked too
+			var leader *election.Leader // kept across retries, so that a retry does not ask the next leader to resign
 			notResigned := ""
 			err := a.Await(cmd, w, path, "the leader has not resigned in time", func(ctx context.Context, conn *ops.Conn, try bool) (err error) {
 				if leader == nil {

@@ -22,7 +22,7 @@ type memberChange struct {
 	member
 }
 
-// signs are printed before the id of a member that has joined, left or changed its data.
+// changeLabels maps each kind of change to its prefix in text output and its name in JSON output.
 var signs = map[watch.Kind]struct{ sign, word string }{
 	watch.Created: {"+", "joined"}, watch.Deleted: {"-", "left"}, watch.Changed: {"=", "changed"},
 }

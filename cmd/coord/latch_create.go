@@ -40,7 +40,7 @@ Exit codes:
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
 				l, err := barrier.MakeLatch(ctx, conn, a.Path(args[0]), n)
-				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) { // without permission, a removed latch could not be recreated
+				if errors.Is(err, ops.ErrNodeExists) && !errors.Is(err, ops.ErrNoAuth) { // do not suggest removing a latch that the user has no permission to recreate
 					return &cli.Failure{Err: err, Hint: inspectTaken.With(a.Path(args[0]))}
 				}
 				if err != nil {

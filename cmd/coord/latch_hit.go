@@ -31,7 +31,8 @@ The Nth hit opens the latch, and later hits have no effect.`,
 				return err
 			}
 			return a.Do(cmd, func(ctx context.Context, conn *ops.Conn) error {
-				// If the session is lost, only this process can repeat the hit under the same random id.
+				// Disposable lets the hit be retried on a new session. The user could not retry it safely,
+				// because another invocation would choose a different random ID and be counted again.
 				l, err := barrier.Hit(cli.Disposable(ctx, a), conn, a.Path(args[0]), id)
 				if err != nil {
 					return err

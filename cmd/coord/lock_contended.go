@@ -18,7 +18,7 @@ import (
 // contention is the JSON output of 'lock contended'.
 type contention struct {
 	Waiting int  `json:"waiting"`
-	Asked   bool `json:"asked"`
+	Asked   bool `json:"asked"` // a client has requested the lock's release with 'lock ask'
 }
 
 func newLockContended(a *cli.App) *cobra.Command {
@@ -41,7 +41,7 @@ Exit codes:
 			if nodes == "" {
 				return cli.UsageErrorf(cmd, "%s is not set: this process does not run under a lock", recipes.EnvLockNode)
 			}
-			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all of them, so they are on one ensemble
+			first, _, _ := strings.Cut(nodes, "\n") // one command acquired all these locks, so the first identifies the ensemble
 			on, err := a.OnLock(cmd.Context(), first)
 			if err != nil {
 				return err

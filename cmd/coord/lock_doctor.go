@@ -19,10 +19,10 @@ import (
 
 // finding is a row in the output of 'lock doctor'.
 type finding struct {
-	Bad  bool   `json:"bad"`
+	Bad  bool   `json:"bad"` // a problem rather than a note
 	Path string `json:"path"`
-	What string `json:"what"`
-	Cure string `json:"cure,omitempty"`
+	What string `json:"what"`           // description
+	Cure string `json:"cure,omitempty"` // suggested fix
 }
 
 func newLockDoctor(a *cli.App) *cobra.Command {
@@ -70,9 +70,9 @@ Exit codes:
 	}
 }
 
-// examineSession returns a warning if the session timeout is shorter than five ticks, the default time a
-// server needs to notice that it has lost the quorum. It estimates the tick by requesting a tiny timeout,
-// which servers raise to two ticks by default.
+// checkSessionTimeout returns a warning if the session timeout is shorter than five times the servers'
+// tickTime. By default, a server needs that long to notice that it has lost the quorum. The function
+// estimates tickTime by requesting a tiny session timeout, which servers raise to two ticks by default.
 func examineSession(ctx context.Context, a *cli.App) (string, error) {
 	var wanted, tick time.Duration
 	err := a.DoApart(ctx, func(c *ops.Config) {

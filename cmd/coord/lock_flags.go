@@ -27,7 +27,7 @@ type lockFlags struct {
 	holding.Request
 
 	id           string
-	service      bool     // wait indefinitely for the first connection
+	service      bool     // wait indefinitely for the first connection, as a long-running service should
 	conflictCode exitCode // replaces exit code 75 when the resource is busy
 	skipCode     exitCode // replaces exit code 0 when --once or --once-per skips the command
 }
@@ -44,7 +44,8 @@ func (f *lockFlags) add(cmd *cobra.Command, resource holding.Resource) {
 // holdFunc acquires a resource and does work while holding it, like [holding.Request.Run].
 type holdFunc func(context.Context, holding.Client, runner.Command) (holding.Result, error)
 
-// run validates the flags, completes the request, calls hold, and returns the command's error.
+// run validates the flags, fills in the rest of f.Request, and calls hold. It returns the error that
+// determines zooctl's exit code.
 func (f *lockFlags) run(a *cli.App, cmd *cobra.Command, paths, argv []string, hold holdFunc) error {
 	wait := spec.WaitOf(cmd)
 	if f.Try && wait.Given {
@@ -159,8 +160,9 @@ func commandUnderLocks(a *cli.App, cmd *cobra.Command, argv []string, paths ...s
 	return run, nil
 }
 
-// stillRunsUnder reports whether the inherited lock at path is still held. The environment alone is no proof,
-// because a daemon keeps it after its job has exited.
+// inheritedLockIsHeld reports whether an ancestor process still holds the lock at path. It asks the servers,
+// because a daemon that was started under a lock keeps the lock's environment variables after the lock is
+// released.
 func stillRunsUnder(ctx context.Context, a *cli.App, servers, path string) (bool, error) {
 	for _, l := range lockenv.Parse(a.Shell.Getenv(lockenv.Variable) + "\n\n" + a.Shell.Getenv(lockenv.BarrierVariable)) {
 		if (l.Servers == servers || l.Servers == "") && strings.HasPrefix(l.Node, strings.TrimSuffix(path, "/")+"/") {

@@ -32,7 +32,7 @@ type heldLock struct {
 	Path  string `json:"path"`
 	Node  string `json:"node"`
 	Fence int64  `json:"fence"`
-	File  string `json:"file"` // for ZOOCTL_HOLD
+	File  string `json:"file"` // the local lock file, as listed in ZOOCTL_HOLD
 }
 
 func newLockHold(a *cli.App) *cobra.Command {
@@ -112,8 +112,9 @@ func warnOfShortGrace(a *cli.App, requested time.Duration, held *recipes.Held) {
 	}
 }
 
-// lockFileDir returns the directory for lock files. It checks that one can be created, so that a script does not
-// wait for the lock only to fail afterwards.
+// lockFileDir returns the directory for lock files, through which a script checks and releases its locks. It
+// verifies that a file can be created there, so that a script does not wait for the lock only to fail
+// afterwards.
 func lockFileDir() (string, error) {
 	f, err := userdir.CreateTemp(holding.LockFilePrefix)
 	if err != nil {
@@ -123,7 +124,8 @@ func lockFileDir() (string, error) {
 	return filepath.Dir(f.Name()), os.Remove(f.Name())
 }
 
-// printLockVariables prints the variables that describe the lock to a script.
+// printLockVariables prints a shell command that exports the lock's environment variables, for the script to
+// eval.
 func printLockVariables(a *cli.App, held *recipes.Held, file string, env []string) error {
 	env = lockenv.Add(env, held.Node())
 	lock := variables{recipes.EnvLockPath: held.Path(), recipes.EnvLockNode: held.Node(), recipes.EnvFence: fenceText(held.Fence())}

@@ -93,7 +93,7 @@ func historyView(runs []status.Run, terminal bool) render.View {
 	}}
 }
 
-// queueView shows the queue of a lock.
+// queueView returns a table of a lock's holders and waiters.
 func queueView(queue []recipes.Queued) render.View {
 	var rows []queued
 	for _, q := range queue {

@@ -12,17 +12,18 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-// envOuter is the environment variable that saves, as JSON, the values that lockVariables had before the
-// script's first 'lock hold'.
+// envSavedLockVars names the environment variable that stores the original values of lockVariables as JSON.
+// They are saved by a script's first 'lock hold', and restored when its last lock is released.
 const envOuter = "ZOOCTL_HOLD_OUTER"
 
 // lockVariables are the environment variables that describe a script's latest lock and list all its locks.
 var lockVariables = []string{recipes.EnvLockPath, recipes.EnvLockNode, recipes.EnvFence, envLocks, lockenv.Variable}
 
-// variables is a set of environment variables. An empty value means unset.
+// envVars maps environment variable names to values. An empty value means that the variable is unset.
 type variables map[string]string
 
-// afterHold returns the changes for the environment of a script that has taken another lock.
+// envAfterHold returns the environment changes for a script that has acquired a lock. file is the new lock
+// file. lock contains the variables that describe the lock, and is extended in place.
 func afterHold(getenv func(string) string, file string, lock variables) variables {
 	files := getenv(hold.EnvHold)
 	if files == "" {
@@ -30,7 +31,7 @@ func afterHold(getenv func(string) string, file string, lock variables) variable
 		for _, name := range lockVariables {
 			outer[name] = getenv(name)
 		}
-		data, _ := json.Marshal(outer) // strings only
+		data, _ := json.Marshal(outer) // marshaling a map of strings cannot fail
 		lock[envOuter] = string(data)
 	}
 	lock[hold.EnvHold] = strings.TrimPrefix(files+":"+file, ":")
@@ -87,7 +88,7 @@ func remainingLockEnv(getenv func(string) string, files []string) string {
 	return lockenv.Filter(getenv(lockenv.Variable), kept)
 }
 
-// shellLine returns the changes as a line for the shell.
+// shellCommand returns the unset and export commands that apply v in a POSIX shell.
 func (v variables) shellLine() string {
 	export, unset := "", ""
 	for _, name := range slices.Sorted(maps.Keys(v)) {

@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// queued is a row for a holder or a waiter.
+// contenderRow is an output row for a client that holds or waits for a lock or a semaphore permit.
 type queued struct {
 	Who   string    `json:"who"`
 	State string    `json:"state"` // "holds", "waits"
@@ -34,7 +34,7 @@ func queuedAs(state string, all []recipes.Queued) []queued {
 	return rows
 }
 
-// queuedTable shows holders and waiters.
+// contenderTable returns a table of holders and waiters.
 func queuedTable(rows []queued) render.Table[queued] {
 	return render.Table[queued]{Rows: render.Rows(rows), Columns: []render.Column[queued]{
 		{Name: "who", Cell: func(q queued) any { return q.Who }},

@@ -7,11 +7,12 @@ import (
 	"github.com/zooctl/zooctl/internal/text/elide"
 )
 
-// inputShown is the number of characters of an input that a table shows.
+// inputPreviewLen is the number of characters of a queue item or task payload that a table shows.
 const inputShown = 40
 
-// withInput inserts a second column with the start of each row's input, if show is set. Only terminals get the
-// column, because scripts select piped columns by position.
+// withInputColumn inserts, as the second column, a preview of each row's queue item or task payload. It does
+// nothing unless show is set. Callers set show only for terminals, because scripts select piped columns by
+// position.
 func withInput[T any](show bool, input func(T) []byte, columns []render.Column[T]) []render.Column[T] {
 	if !show {
 		return columns

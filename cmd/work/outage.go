@@ -14,13 +14,14 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// waitThroughOutages calls f and retries it after each outage or lost session. f must hold no resource while
-// it waits. If limit elapses during an outage, the error is timeout. A zero limit means no limit.
+// waitThroughOutages calls f and retries it after each connection outage or lost session. f must hold no
+// resource while it waits. If limit elapses during an outage, the error passed as timeout is returned. A zero
+// limit means no limit.
 func waitThroughOutages(ctx context.Context, sessions *target.Sessions, limit time.Duration, timeout error, f func(*ops.Conn) error) error {
 	waiting, cancel := await.Within(ctx, sessions.WaitLeft(limit), timeout)
 	defer cancel()
 	err := sessions.Repeat(waiting, func(conn *ops.Conn, err error) bool {
-		if errors.Is(err, ops.ErrOutcomeUnknown) { // retry only if the session is gone, which removes any ephemeral claim
+		if errors.Is(err, ops.ErrOutcomeUnknown) { // f may have claimed an item; a retry is safe only if the session, and with it the ephemeral claim, is gone
 			return conn.Err() != nil
 		}
 		return isOutage(err)

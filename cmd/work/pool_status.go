@@ -80,7 +80,8 @@ func poolView(s pool.Status, more ...render.Field) render.View {
 	}}
 }
 
-// sample is the status of a pool, with the rate since the last sample.
+// poolSample is one update of 'pool status -f': the pool's status and its throughput since the previous
+// update.
 type sample struct {
 	Time time.Time `json:"time"`
 	pool.Status
@@ -108,7 +109,7 @@ func (m *rateMeter) sample(now time.Time, s pool.Status, err error) sample {
 // sparklineWidth is the number of rates that followPool draws.
 const sparklineWidth = 40
 
-// followPool shows the pool every second until ctx ends.
+// followPool prints the pool's status every second until ctx is cancelled or a non-transient error occurs.
 func followPool(ctx context.Context, a *cli.App, path string) error {
 	conn, err := a.Conn(ctx)
 	if err != nil {

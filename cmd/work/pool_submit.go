@@ -98,7 +98,8 @@ Exit codes:
 	return cmd
 }
 
-// submit returns the names of the tasks as they are submitted. args are those after the
+// submit validates the flags, submits the tasks, and returns an iterator over their names. With --lines or
+// -0, the tasks are submitted during the iteration. args are the command-line arguments after the pool's
 // path.
 func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, path string, args []string) (iter.Seq2[submitted, error], error) {
 	ways := 0
@@ -107,7 +108,7 @@ func (s *submission) submit(ctx context.Context, a *cli.App, cmd *cobra.Command,
 			ways++
 		}
 	}
-	if err := s.Check(); err != nil { // validates the flags
+	if err := s.Check(); err != nil { // the embedded Task holds the flag values
 		return nil, cli.UsageErrorf(cmd, "%v", err)
 	}
 	if cmd.Flags().Changed("id") && s.ID == "" && !s.ifMissing {
@@ -172,7 +173,7 @@ func (s *submission) submitMissing(ctx context.Context, a *cli.App, conn *ops.Co
 	return ids, nil
 }
 
-// yieldNames yields the names, and then the error.
+// yieldNames returns an iterator over the task names in ids, followed by err if it is not nil.
 func yieldNames(ids []string, err error) iter.Seq2[submitted, error] {
 	return func(yield func(submitted, error) bool) {
 		for _, id := range ids {
@@ -186,7 +187,7 @@ func yieldNames(ids []string, err error) iter.Seq2[submitted, error] {
 	}
 }
 
-// stream submits the tasks of stdin as they arrive.
+// submitFromStdin returns an iterator that submits tasks as they arrive on stdin, and yields their names.
 func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, path string) iter.Seq2[submitted, error] {
 	return func(yield func(submitted, error) bool) {
 		sessions := a.Keep(ctx, false)
@@ -219,16 +220,18 @@ func (s *submission) stream(ctx context.Context, a *cli.App, first *ops.Conn, pa
 	}
 }
 
-// maxJSONTask limits the size of a line and of a task for --json. It is far above the size of a znode.
+// maxJSONTaskSize limits the size in bytes of an input line or task with --json. It is far above the size
+// limit of a znode.
 const maxJSONTask = 64 << 20
 
-// fromJSON reads one task from each JSON object on stdin. The flags are the defaults.
+// readJSONTasks reads one task from each JSON object in the input. The priority, tags, dependencies and
+// number of attempts default to the flag values.
 func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 	var list []pool.Task
 	text := plaintext.NewReader(in)
 	text.UTF8 = true
 	text.MaxLine = maxJSONTask
-	limited := &io.LimitedReader{R: text} // a task may span many lines
+	limited := &io.LimitedReader{R: text} // MaxLine is not enough, because a task may span many lines
 	lines := json.NewDecoder(limited)
 	lines.DisallowUnknownFields()
 	for n := 1; ; n++ {
@@ -240,7 +243,7 @@ func (s *submission) fromJSON(in io.Reader) ([]pool.Task, error) {
 			Tags     []string `json:"tags"`
 			After    []string `json:"after"`
 			Tries    int      `json:"tries"`
-		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // Decode overwrites the elements
+		}{Priority: s.Priority, Tags: slices.Clone(s.Tags), After: slices.Clone(s.After), Tries: s.Tries} // the slices are cloned because Decode overwrites their elements
 		limited.N = maxJSONTask
 		switch err := lines.Decode(&t); {
 		case err != nil && limited.N == 0:

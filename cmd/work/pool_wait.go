@@ -94,7 +94,7 @@ func (w *poolWait) run(ctx context.Context, a *cli.App, conn *ops.Conn) error {
 			a.Warn(fmt.Sprintf("task %s is dead: %s", r.Task, r.Why))
 		}
 	}
-	halted := failed && w.Halt // unfinished tasks may still need the results
+	halted := failed && w.Halt // after --halt, keep the results, because unfinished tasks may depend on them
 	if w.forget && !halted {
 		if err := pool.Forget(ctx, sessions.Current(), w.Path, list); err != nil {
 			return err
@@ -129,7 +129,7 @@ func (w *poolWait) showAtEnd(ctx context.Context, a *cli.App, sessions *target.S
 // errNotPrinted aborts the wait when printing fails. The printer returns the actual error.
 var errNotPrinted = errors.New("the result was not printed")
 
-// showEach prints results as they come, and returns the final ones.
+// printAsCompleted prints each result as soon as its task finishes, and returns the final results.
 func (w *poolWait) showEach(ctx context.Context, a *cli.App, sessions *target.Sessions) ([]pool.Result, error) {
 	ctx, stop := cli.WhileRead(ctx, a.Out)
 	defer stop()
@@ -176,7 +176,7 @@ func (w *poolWait) warnOfTruncation(a *cli.App, printed ...pool.Result) {
 	a.Warn(line + "; " + a.Addressed(keepMore.With(w.Path, pool.MaxOutput)))
 }
 
-// resultsView returns the results as a table, or only the output of the tasks.
+// resultsView returns a table of the results or, if text is set, only the tasks' output.
 func resultsView(list []pool.Result, text, terminal bool) render.View {
 	if text {
 		data := render.Data{Many: true}

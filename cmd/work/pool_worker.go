@@ -86,8 +86,9 @@ func poolWorker(a *cli.App, cmd *cobra.Command, path string, opts pool.WorkerOpt
 	return err
 }
 
-// parallelCommand returns a command of which several instances can run at once. It gets neither this
-// program's stdin nor its signals. parallelCommand fails if the executable cannot be found.
+// parallelCommand returns the command that a worker runs for each item. Several instances may run at once, so
+// it does not inherit stdin, and signals are not forwarded to it. parallelCommand fails if the executable
+// cannot be found.
 func parallelCommand(a *cli.App, cmd *cobra.Command, argv []string) (runner.Command, error) {
 	t, err := a.Target(cmd.Context())
 	if err != nil {

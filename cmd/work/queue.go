@@ -59,7 +59,8 @@ func onQueue(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, f fu
 	}))
 }
 
-// queueFailure adds the path and a hint to an error of a queue.
+// wrapQueueError adds the queue's path and, where possible, a hint to queue-specific errors. Other errors are
+// returned unchanged.
 func queueFailure(cmd *cobra.Command, path string, err error) error {
 	if errors.Is(err, recipes.ErrHalted) {
 		return &cli.Failure{Op: cli.CommandName(cmd), Path: path, Err: cli.TrimPath(err, path), Hint: listDeadLetters.With(path)}

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// cleared is the result of queue clear in JSON and YAML.
+// clearResult is the JSON and YAML output of 'queue clear'.
 type cleared struct {
 	Path    string `json:"path"`
 	Deleted int    `json:"deleted"`

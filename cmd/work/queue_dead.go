@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// deadLetter is a dead letter in JSON and YAML.
+// deadLetter is the JSON and YAML form of a dead letter: an item that the workers have given up on.
 type deadLetter struct {
 	Name string `json:"name"`
 	queue.Letter
@@ -70,7 +70,8 @@ listed with its problem, and can only be deleted.`,
 	return cmd
 }
 
-// changeLetters applies change to each letter. An unreadable letter does not stop the others.
+// applyToDeadLetters calls change for each dead letter, and returns the joined errors. It continues after a
+// failure unless ctx is cancelled. pastTense describes the change in messages, as in "deleted".
 func changeLetters(ctx context.Context, a *cli.App, cmd *cobra.Command, letters []queue.Letter, change func(context.Context, queue.Letter) error, participle string) error {
 	var failed error
 	done := 0

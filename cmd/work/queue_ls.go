@@ -43,7 +43,7 @@ An item is waiting, taken by a consumer, or delayed.`,
 	return cmd
 }
 
-// entries returns the table of items.
+// queueItemsView returns a table of queue items. long adds the columns of 'queue ls -l'.
 func entries(all []queue.Entry, long bool) render.View {
 	columns := []render.Column[queue.Entry]{
 		{Name: "item", Cell: func(e queue.Entry) any { return e.Name }},

@@ -79,7 +79,7 @@ Exit codes:
 	return cmd
 }
 
-// pop prints items, and deletes them after their bytes have been read.
+// pop claims and prints items. It deletes an item only after deliver has succeeded for it.
 func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at queue.Place, opts popOptions) (err error) {
 	var k *queue.Consumer
 	var first *queue.Item
@@ -124,8 +124,8 @@ func pop(ctx context.Context, a *cli.App, cmd *cobra.Command, conn *ops.Conn, at
 		}
 		return err
 	})
-	if most != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a reader such as head stops on purpose
-		reportStop(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // not ctx: its unanswered claims delivered nothing
+	if most != 1 && !pipe.IsBroken(err) && !errors.Is(err, io.ErrClosedPipe) { // a broken pipe needs no report, because readers such as head close it on purpose
+		reportStop(cmd.Context(), a, cmd, err, delivered, "item", "delivered") // ctx would also report unconfirmed claims, which do not affect the number delivered
 	}
 	if errors.Is(err, ops.ErrOutcomeUnknown) && !errors.Is(err, queue.ErrClaimUnconfirmed) {
 		return &cli.Failure{Err: err, Hint: "what was printed may still be in the queue, so another consumer may get it too"}
@@ -147,9 +147,10 @@ func firstWithin(ctx context.Context, k *queue.Consumer, wait time.Duration) (*q
 	return item, err
 }
 
-// deliver prints an item and returns when the reader of stdout has read it.
+// deliver prints an item. If stdout is a pipe, it then waits until the item has been read from the pipe, on
+// systems that can detect this.
 func deliver(ctx context.Context, a *cli.App, item *queue.Item, end string) error {
-	if ctx.Err() != nil { // the item would be printed, and then put back
+	if ctx.Err() != nil { // after cancellation the item would return to the queue, so do not print it
 		return context.Cause(ctx)
 	}
 	view := render.Data{Items: []render.Datum{{

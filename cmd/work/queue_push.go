@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// pushed is the result of queue push in JSON and YAML.
+// pushResult is the JSON and YAML output of 'queue push'.
 type pushed struct {
 	Path   string `json:"path"`
 	Pushed int    `json:"pushed"`

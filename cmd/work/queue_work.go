@@ -65,7 +65,8 @@ Exit codes:
 	return cmd
 }
 
-// queueWork works on a queue until it is told to stop.
+// runQueueWorker runs argv for each item of the queue. It returns after a signal or an error, or when
+// --until-empty or --halt applies.
 func queueWork(a *cli.App, cmd *cobra.Command, path string, flags queueFlags, opts queue.WorkOptions, argv []string) error {
 	run, err := parallelCommand(a, cmd, argv)
 	if err != nil {

@@ -16,7 +16,8 @@ func replaceFlag(cmd *cobra.Command, placeholder *string) {
 	cmd.Flags().StringVarP(placeholder, "replace", "I", "", "replace `TEXT` in the arguments of CMD with the item; {} is usual; unlike in xargs, stdin has the item too")
 }
 
-// checkReplace rejects -I if no argument contains the placeholder, or if a shell would execute the item.
+// validateReplaceFlag rejects -I if no argument contains the placeholder, or if the item would be substituted
+// into a shell script and so be executed as code.
 func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 	if !cmd.Flags().Changed("replace") {
 		return nil
@@ -30,9 +31,12 @@ func checkReplace(cmd *cobra.Command, placeholder string, argv []string) error {
 	return nil
 }
 
-// warnOfPlaceholders warns about placeholders that will not be replaced, because the command would consume
-// items without processing them. It is only a warning since the text may be intended, as in 'find -exec rm {}
-// ;'. unique is a shell expression that differs for each item.
+// warnOfPlaceholders warns about placeholders in argv that will not be replaced, because the command would
+// consume items without processing them. It is only a warning because the text may be meant literally, as the
+// {} of 'find -exec' is.
+//
+// replaced is the value of -I, or "". uniqueExpr is a shell expression that differs for each item, which is
+// suggested in place of GNU parallel's job number {#}.
 func warnOfPlaceholders(a *cli.App, argv []string, replaced, unique string) {
 	const item = `"$ZOOCTL_ITEM"`
 	var found, forms []string

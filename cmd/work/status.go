@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// statusFlags are the flags of status.
+// statusFlags holds the flags of 'zooctl status'.
 type statusFlags struct {
 	follow          bool
 	older, interval cli.Duration
@@ -103,8 +103,9 @@ func collectStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	return report, err
 }
 
-// keepIdlePath is the hint for a missing path, which may be mistyped or just idle. Creating the path of a job
-// that has never run would make the check pass wrongly.
+// keepIdlePath is the hint for a missing path, which may be mistyped or belong to an idle lock. It warns
+// against creating the path for a job that has never run, because monitoring would then report that job as
+// healthy.
 const keepIdlePath hints.Hint = "an idle lock has no znode: keep its path with `zooctl create -p {path}`, or check a parent that stays; do neither for a job that has never run"
 
 // unreadRoot returns a report that marks root as unreadable because of err.
@@ -131,7 +132,8 @@ func printReport(a *cli.App, root string, report *status.Report) error {
 	return a.Print(statusView(a, root, report))
 }
 
-// printStatus prints a report, and returns the outcome of the command.
+// printStatus prints a report. It returns an error if some znodes were unreadable or, with --older, if a
+// recipe is unhealthy.
 func printStatus(a *cli.App, root string, report *status.Report, flags statusFlags) error {
 	err := printReport(a, root, report)
 	switch {

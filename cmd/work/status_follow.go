@@ -45,8 +45,8 @@ func followStatus(cmd *cobra.Command, a *cli.App, root string, flags statusFlags
 	return nil
 }
 
-// statusReports yields a report after each tree walk. After the first walk, an error yields a report that
-// marks root as unreadable, instead of stopping the sequence.
+// statusReports yields a report after each tree walk. A missing root yields an empty report. Any other error
+// stops the sequence on the first walk; on later walks it yields a report that marks root as unreadable.
 func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlags) iter.Seq2[*status.Report, error] {
 	ctx := cmd.Context()
 	return func(yield func(*status.Report, error) bool) {
@@ -78,7 +78,7 @@ func statusReports(cmd *cobra.Command, a *cli.App, root string, flags statusFlag
 	}
 }
 
-// recipeChange is an event of status -f.
+// recipeChange is an event printed by 'status -f'.
 type recipeChange struct {
 	Time time.Time `json:"time"`
 	status.Recipe
@@ -122,8 +122,8 @@ func reportNewlyUnreadable(a *cli.App, unread ops.Failures, before map[string]bo
 	return named
 }
 
-// redrawStatus replaces the content of the window. Znodes that cannot be read come first, so that they never
-// scroll away.
+// redrawStatus clears the terminal and prints as much of the report as fits. Read errors are summarized in
+// the heading, so that they stay visible when the table is truncated.
 func redrawStatus(a *cli.App, root string, r *status.Report) error {
 	columns, rows := a.Window()
 	var page strings.Builder

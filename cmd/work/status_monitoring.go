@@ -56,7 +56,8 @@ func gauges(now time.Time) []gauge {
 	}
 }
 
-// pluginCodes are the exit codes of -o nagios, and the values of the metric zooctl_status.
+// verdictByNagiosCode maps Nagios exit codes to verdicts. The Prometheus metric zooctl_status uses the same
+// codes. CRITICAL has no verdict of its own; see nagiosCode.
 var pluginCodes = [...]status.Verdict{monitoring.CodeOK: status.AllWell, monitoring.CodeWarning: status.SomeStuck, monitoring.CodeUnknown: status.SomeUnknown}
 
 func pluginCode(r *status.Report) int {
@@ -89,7 +90,7 @@ func statusMetrics(root string, r *status.Report) string {
 	return m.String()
 }
 
-// Nagios cuts the output of a plugin after a few kilobytes.
+// Limits on the size of the output, which Nagios truncates after a few kilobytes.
 const (
 	pluginExamples = 5  // maximum number of problems, and of unreadable znodes, to list
 	pluginRecipes  = 10 // with more recipes, the performance data contains only totals

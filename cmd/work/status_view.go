@@ -174,7 +174,8 @@ func (w recipeFormatter) name(who string) string {
 	return who
 }
 
-// client formats the client of a run record. A terminal also shows the host and PID of a client that used --id.
+// runClient formats the client that ran a --once or --once-per job. On a terminal, it adds the host and PID
+// of a client that used --id.
 func (w recipeFormatter) client(who, process string) string {
 	if w.terminal && process != "" {
 		return w.name(who) + " on " + process

@@ -24,13 +24,13 @@ func (i *stdinFlags) flags(cmd *cobra.Command) {
 
 func (i *stdinFlags) enabled() bool { return i.lines || i.null }
 
-// Limits on one batch of stdin items. The recipes split a batch into transactions.
+// Limits on one batch of stdin items. Packages queue and pool split a batch further into transactions.
 const (
 	batchItems = 1000
 	batchBytes = 512 << 10
 )
 
-// source returns the items of stdin one by one, and [io.EOF] after the last one.
+// itemReader splits stdin into items. Its next method returns [io.EOF] after the last item.
 type source interface {
 	next() ([]byte, error)
 	mayBlock() bool // reading the next item may block
@@ -45,8 +45,9 @@ func (i *stdinFlags) source(r io.Reader) source {
 	return &lineSource{text: text}
 }
 
-// batches calls f with the items of stdin, in order. It waits for more input only if there is nothing to pass
-// to f. At the end it warns of empty lines and invalid UTF-8.
+// forEachBatch reads the items on stdin and passes them to f in batches, in order. A partial batch is passed on
+// whenever an item empties the input buffer, so that a slow producer does not delay earlier items. With --lines,
+// it finally warns about empty lines and invalid UTF-8.
 func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
 	from := i.source(a.Input())
 	if lines, ok := from.(*lineSource); ok {
@@ -91,7 +92,7 @@ func (i *stdinFlags) batches(a *cli.App, f func([][]byte) error) error {
 	}
 }
 
-// lineSource returns the lines that are not empty.
+// lineReader is an itemReader that returns each non-empty line.
 type lineSource struct {
 	text    *plaintext.Reader
 	empty   int // number of empty lines
@@ -114,7 +115,7 @@ func (s *lineSource) next() ([]byte, error) {
 
 func (s *lineSource) mayBlock() bool { return s.text.Waits() }
 
-// nullSource returns the exact bytes between NULs.
+// nulReader is an itemReader for NUL-terminated items, which it returns byte for byte.
 type nullSource struct{ in *bufio.Reader }
 
 func (s *nullSource) next() ([]byte, error) {
@@ -131,7 +132,7 @@ func (s *nullSource) next() ([]byte, error) {
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):
 		case errors.Is(err, io.EOF) && len(item) > 0:
-			return item, nil // the last one may lack its NUL
+			return item, nil // the last item need not end with a NUL
 		default:
 			return item, err
 		}

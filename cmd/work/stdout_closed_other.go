@@ -4,5 +4,6 @@ package work
 
 import "io"
 
-// isClosed is always false: here a write to a closed stdout fails.
+// isStdoutClosed always returns false. No check is needed on this system, because writing to a closed stdout
+// fails.
 func isClosed(io.Writer) bool { return false }

@@ -9,11 +9,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// isClosed reports whether this program was started with a closed stdout.
+// isStdoutClosed reports whether this program was started with a closed stdout, in which case 'queue pop'
+// would silently discard items.
 //
-// The Go runtime then opens /dev/null in its place, for reading and writing, so that every write
-// succeeds. A shell opens /dev/null for writing only. Python's subprocess.DEVNULL is open for both,
-// too, and counts as closed: an item that is kept by mistake does less harm than one that is lost.
+// The Go runtime replaces a closed stdout with /dev/null opened read-write, so every write succeeds. The
+// access mode distinguishes this from a shell's ">/dev/null", which is write-only. Python's
+// subprocess.DEVNULL is also read-write and is therefore treated as closed; keeping an item by mistake is
+// safer than losing it.
 func isClosed(stdout io.Writer) bool {
 	f, ok := stdout.(*os.File)
 	if !ok {
@@ -32,6 +34,6 @@ func isClosed(stdout io.Writer) bool {
 		return true
 	}
 	mode := 0
-	err = raw.Control(func(fd uintptr) { mode, _ = unix.FcntlInt(fd, unix.F_GETFL, 0) }) // it cannot fail for an open file
+	err = raw.Control(func(fd uintptr) { mode, _ = unix.FcntlInt(fd, unix.F_GETFL, 0) }) // F_GETFL cannot fail for an open file
 	return err != nil || mode&unix.O_ACCMODE == unix.O_RDWR
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/cmd/internal/report/partial"
 )
 
-// reportStop tells the user how many items a command had handled when it failed with err. It prints nothing
-// if err is nil or n is 0.
+// reportPartialProgress warns that a command had already handled n items when it failed with err. noun and
+// pastTense describe the work, as in "item" and "deleted". It prints nothing if err is nil or n is 0.
 func reportStop(ctx context.Context, a *cli.App, cmd *cobra.Command, err error, n int, noun, participle string) {
 	if err != nil && n > 0 {
 		a.Warn(partial.Message(ctx, cli.CommandName(cmd), a.Path(cmd.Flags().Arg(0)), partial.Count(n, noun, participle), err))

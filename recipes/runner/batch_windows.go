@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// percent is an environment variable whose value is "%". cmd.exe cannot escape that character, but it never
-// expands the result of an expansion.
+// envPercent names an environment variable whose value is "%". A cmd.exe command line cannot escape that
+// character, so arguments refer to this variable instead. cmd.exe does not expand the result again.
 const percent = "ZOOCTL_PERCENT"
 
 // quoteForCmd sets the raw command line if cmd.exe will parse it, because its quoting rules differ from Go's.
@@ -27,7 +27,7 @@ func quoteForCmd(cmd *exec.Cmd) error {
 	if ext := filepath.Ext(name); ext != ".cmd" && ext != ".bat" {
 		return nil
 	}
-	words := append([]string{filepath.FromSlash(cmd.Path)}, cmd.Args[1:]...) // without its .\ cmd.exe may search the PATH
+	words := append([]string{filepath.FromSlash(cmd.Path)}, cmd.Args[1:]...) // keep any leading .\, or cmd.exe may search the PATH
 	for i, word := range words {
 		if strings.ContainsAny(word, "\r\n") {
 			return errors.New("a batch file cannot take a line break in an argument")

@@ -16,9 +16,9 @@ const keepLeftovers hints.Hint = "to keep them running, use --leftovers leave"
 // DefaultGrace is the default of [Command].Grace.
 const DefaultGrace = 5 * time.Second
 
-// DefaultLeftovers is a value for [Command].Leftovers.
+// DefaultLeftovers is a possible value for [Command].Leftovers.
 //
-// Deprecated: leftovers have the Grace of their command by default.
+// Deprecated: [Command].Leftovers defaults to [Command].Grace.
 const DefaultLeftovers = 2 * time.Second
 
 // Command describes a command to run and how to terminate it. The command and all its descendants are called
@@ -28,9 +28,9 @@ type Command struct {
 	Env  []string // the whole environment as NAME=VALUE; nil inherits it
 	Dir  string   // working directory; "" inherits it
 
-	// Stdin is empty if nil. A *os.File is passed to the command, which it needs to
-	// use the terminal. Any other reader is copied by a goroutine that Run does not
-	// wait for, because a Read cannot be interrupted.
+	// Stdin is the command's standard input; nil means empty input. An *os.File is passed to the command
+	// directly, which is required for terminal input. Any other reader is copied by a goroutine that Run does
+	// not wait for, because a Read cannot be interrupted.
 	Stdin io.Reader
 	// Output is discarded if Stdout or Stderr is nil. A *os.File is passed to the
 	// command. If both are the same writer, one goroutine writes to it.
@@ -46,8 +46,8 @@ type Command struct {
 	// Survivors selects what happens to processes that remain after the command exits on its own. After a
 	// signal or the loss of the lease, Run terminates all of them.
 	Survivors Survivors
-	// OnSuspend selects what happens while no quorum of the servers confirms the session. See
-	// [ops.Conn.SuspectAfter].
+	// OnSuspend selects what happens while the session is suspended, that is, while a quorum of the servers
+	// has not confirmed it for longer than [ops.Conn.SuspectAfter].
 	OnSuspend OnSuspend
 	// NoGuard runs the job without a watchdog process. See the package comment.
 	NoGuard bool
@@ -74,7 +74,7 @@ type Command struct {
 	// was killed has exited.
 	OnGuardKilled func()
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, is called with informational messages for the user.
 	OnMessage func(line string)
 	// OnWarning, if set, replaces OnMessage for messages that should appear even in quiet mode: work is cut
 	// short, or a process cannot be terminated.
@@ -111,7 +111,7 @@ func (c Command) withDefaults() Command {
 	return c
 }
 
-// The events of a lease while a command runs.
+// Values of [Event].Event, which describe the life cycle of a lease.
 const (
 	EventWaiting   = "waiting"   // the lease was requested; Run does not send this event
 	EventAcquired  = "acquired"  // the command starts
@@ -141,8 +141,8 @@ const (
 	SurvivorsLeave                  // let all processes run, without a message
 )
 
-// OnSuspend selects what happens while no quorum of the servers confirms the session. In every case the
-// command ends before another client can hold the lock.
+// OnSuspend selects what happens to the job while no quorum of the servers confirms the session, as during a
+// network outage. With every setting, the job is terminated before another client can acquire the lock.
 type OnSuspend int
 
 const (
@@ -151,31 +151,31 @@ const (
 	SuspendTerm                  // terminate the command, as if the lease were lost
 )
 
-// Lease limits how long a command may run: a lock, leadership, a permit. The goroutine of Run
-// calls its methods.
+// Lease is a time-limited right to run a command, backed by a lock, leadership or a semaphore permit. Its
+// methods are called from the goroutine that calls [Run].
 type Lease interface {
-	// Deadline is the time by which the job must have ended, because another client may
-	// hold the lock afterwards. It moves forward whenever the lease is confirmed, never
-	// back. The zero time is no deadline.
+	// Deadline returns the time by which the job must have exited, because another client may hold the lock
+	// afterwards. It moves forward whenever the lease is confirmed, and never back. The zero time means no
+	// deadline.
 	Deadline() time.Time
 	// Lost is closed when the job must be terminated: the lease is lost, or Deadline is so near that the
 	// command needs the remaining time to exit gracefully.
 	Lost() <-chan struct{}
-	// Err returns the reason, after Lost.
+	// Err returns the reason why the Lost channel was closed.
 	Err() error
 }
 
-// Outcome is how a command ended.
+// Outcome describes how a command exited.
 type Outcome struct {
 	Code    int            // the exit code of the command; 128+n if signal n killed it
 	Signal  syscall.Signal // the signal that killed the command, or 0
 	Typed   bool           // Signal came from the keyboard and reached only the command
-	Lost    bool           // the lease was lost before the job had ended
-	LostErr error          // the reason, or nil
+	Lost    bool           // the lease was lost before the job exited
+	LostErr error          // why the lease was lost, or nil
 
 	Forwarded   bool // the command died of a SIGINT or SIGQUIT that this program had passed on
 	Unsignalled bool // Run was not allowed to signal a process, which may have run past the lease
-	Overdue     bool // the job was not seen to end before the deadline of its lease
+	Overdue     bool // the job may still have been running at the lease's deadline
 
 	// Caught is the keyboard signal (SIGINT or SIGQUIT) that the command survived before it failed, or 0.
 	// CaughtAlone reports that only the job received the signal, and this program's process group did not.
@@ -202,5 +202,5 @@ var (
 // SignalError reports a termination signal that arrived before the command was started.
 type SignalError struct{ Signal syscall.Signal }
 
-// Error names the signal.
+// Error returns a message that includes the signal's name.
 func (e *SignalError) Error() string { return "ended by signal: " + e.Signal.String() }

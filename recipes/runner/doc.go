@@ -21,11 +21,11 @@
 // The command's parent is the watchdog, a small process that adopts the job's orphans. Exported names such as
 // [Guard] and [ErrGuardKilled] call it the guard.
 //
-// If this program is killed, the watchdog terminates the job and then closes the ZooKeeper session, so that
-// the next waiter proceeds at once. If this program is suspended for so long that the lock may be lost, the
-// watchdog terminates the job. If the watchdog is killed, this program terminates the job. Other signals to
-// the watchdog are forwarded to this program. A watchdog is reused for later jobs, and on Linux the parallel
-// jobs of a session share one.
+// If this program is killed, the watchdog terminates the job and then closes the ZooKeeper session, so that the
+// next waiter proceeds at once. If this program is suspended for so long that the lock may be lost, the watchdog
+// terminates the job. If the watchdog is killed, this program terminates the job. The watchdog forwards SIGTERM,
+// SIGINT, SIGHUP, SIGQUIT, SIGUSR1 and SIGUSR2 to this program. A watchdog is reused for later jobs, and on
+// Linux the parallel jobs of a session share one.
 //
 // The watchdog runs the same executable, so main must begin with [reexec.Child]. Without that call, or with
 // [Command].NoGuard, this program is the command's parent, and only the command's main process dies with it.

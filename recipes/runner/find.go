@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Check finds the program of c, so that a caller learns of a mistake before it takes a lock. The
-// error is ErrNotFound or ErrCannotRun.
+// Check verifies that the command's executable exists and can be run, so that a caller can fail before it
+// acquires a lock. The error wraps ErrNotFound or ErrCannotRun.
 func (c Command) Check() error {
 	_, err := c.find()
 	return err
@@ -43,7 +43,8 @@ func (c Command) find() (string, error) {
 // defaultPath is where the C library looks for a program if there is no PATH.
 const defaultPath = "/bin:/usr/bin"
 
-// searchOwnPath looks for a program in the PATH that the command gets.
+// searchCommandPath searches the PATH in the command's environment, which may differ from this process's
+// PATH.
 func (c Command) searchOwnPath(name string) (string, error) {
 	dirs := defaultPath
 	for _, v := range (&exec.Cmd{Env: c.Env}).Environ() {
@@ -59,7 +60,8 @@ func (c Command) searchOwnPath(name string) (string, error) {
 	return "", exec.ErrNotFound
 }
 
-// startError returns ErrNotFound or ErrCannotRun, as a shell distinguishes them.
+// startError classifies a failure to start a command as ErrNotFound or ErrCannotRun, which correspond to a
+// shell's exit codes 127 and 126.
 func startError(name string, err error) error {
 	if errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", name, notFound{})

@@ -10,7 +10,7 @@ type supervisor interface {
 	reports() <-chan watchdog.Report
 }
 
-// maxPending is the number of requests and reports that may wait for their reader.
+// supervisorQueueSize is the capacity of the channels that carry a supervisor's requests and reports.
 const maxPending = 64
 
 // inProcessSupervisor supervises a job that has no watchdog.
@@ -20,7 +20,8 @@ type inProcessSupervisor struct {
 	done     chan struct{}
 }
 
-// superviseInProcess calls f in a goroutine, which ends after the last report of the job.
+// superviseInProcess creates a supervisor in this process and passes it to f in a new goroutine. f must
+// return after the job's final report.
 func superviseInProcess(job *adoption, f func(*watchdog.Supervisor)) *inProcessSupervisor {
 	o := &inProcessSupervisor{make(chan watchdog.Request, maxPending), make(chan watchdog.Report, maxPending), make(chan struct{})}
 	go func() {

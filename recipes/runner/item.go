@@ -14,14 +14,14 @@ import (
 // EnvItem is the environment variable that passes a work item to a command.
 const EnvItem = "ZOOCTL_ITEM"
 
-// maxString is the size of the longest argument or variable that Linux passes to a program,
-// with the NUL at its end.
+// maxArgSize is Linux's size limit for one argument or environment variable (MAX_ARG_STRLEN), including the
+// terminating NUL.
 const maxString = 128 << 10
 
 // ErrNoArgument means that an item cannot be an argument, because it contains a NUL or is too long.
 var ErrNoArgument = errors.New("the item cannot be an argument")
 
-// Item is the input of a command.
+// Item is a unit of work, such as a queue item, that is passed to a command as input.
 type Item struct {
 	Data []byte
 	Line bool // Data is a line of text; a newline is appended on stdin
@@ -32,13 +32,13 @@ type Item struct {
 type Streams struct {
 	NoStdin    bool // stdin is empty, as under xargs
 	LineBuffer bool // output appears in whole lines
-	Group      bool // the output of a command appears in one piece when it has ended: stdout, then stderr
+	Group      bool // hold a command's output until it exits, then print its stdout followed by its stderr
 	Prefix     bool // each line begins with the item and a tab; without Group, it implies LineBuffer
 }
 
-// WithItem returns the command with an item on its stdin and in [EnvItem]. The variable is left
-// out if the item contains a NUL or is too long for one. The item also replaces placeholder
-// in the arguments, unless placeholder is "".
+// WithItem returns a copy of c that receives item on stdin and in the environment variable [EnvItem]. The
+// variable is omitted if the item contains a NUL or exceeds the size limit. Unless placeholder is "", the
+// item also replaces it in the arguments; if that is impossible, the error wraps [ErrNoArgument].
 func (c Command) WithItem(item Item, placeholder string) (Command, error) {
 	data := slices.Clip(item.Data)
 	hasNUL := bytes.IndexByte(data, 0) >= 0

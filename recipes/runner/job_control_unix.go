@@ -20,21 +20,22 @@ import (
 
 // terminalSharing tracks whether the job or a pipeline neighbour needs the terminal.
 type terminalSharing struct {
-	jobWants       bool          // the job made the latest request or started in the foreground
+	jobWants       bool          // the job requested the terminal most recently, or started in the foreground
 	jobWaitsSince  time.Time     // set while the job is suspended until this program is in the foreground
-	neighbourWaits bool          // a neighbour is suspended for the same reason
+	neighbourWaits bool          // a pipeline neighbour is suspended until this program is in the foreground
 	waitReported   bool          // the user has been told that the job is waiting
 	continuedAt    time.Duration // watchdog.Now when the job's group was last sent SIGCONT
 }
 
 func (r *run) mayStop() bool { return r.JobControl && !r.IgnoreSignals && leasedJobs.Load() == 0 }
 
-// handleObserved handles a signal that the job's process group received no later than at.
+// handleObservedSignal handles the supervisor's report that the job's process group received s. at is the
+// time of the report, on the watchdog.Now clock.
 func (r *run) handleObserved(s syscall.Signal, at time.Duration) {
 	switch {
 	case s == syscall.SIGINT || s == syscall.SIGQUIT:
 		r.recordKeySignal(s)
-	case at < r.continuedAt: // the job has been resumed since
+	case at < r.continuedAt: // a stale stop signal: the job was resumed after the report
 	case s == syscall.SIGTSTP:
 		r.handleCtrlZ()
 	case r.tty != nil:
@@ -72,7 +73,9 @@ func (r *run) reportJobWaiting() {
 	}
 }
 
-// serveNeighbour handles signal s, a terminal request from this program's process group.
+// grantTerminalToNeighbour handles a SIGTTIN or SIGTTOU sent to this program's process group. It moves that
+// group to the foreground and resumes it. If that is not possible yet, maintainTerminal resumes the group
+// later.
 func (r *run) serveNeighbour(s syscall.Signal) {
 	if r.tty.yield(r.group, r.mainPID) {
 		r.jobWants = false
@@ -109,20 +112,21 @@ func continuePipeline() {
 	}
 }
 
-// handleCtrlZ handles a SIGTSTP that only the command's group has got.
+// handleCtrlZ handles a SIGTSTP that reached only the command's process group.
 func (r *run) handleCtrlZ() {
 	switch {
 	case !r.mayStop():
 		r.continueJob()
 		r.message("continued: a stopped command would delay all waiters")
-	case r.tty.isGiven(): // the shell waits for all of this program's group to stop
-		// An editor resets the terminal before it stops. A process that waits in vfork cannot stop at all.
+	case r.tty.isGiven(): // suspend this program's whole group too, or the calling shell would keep waiting
+		// Wait for the command to stop, because a program such as an editor first restores the terminal. The
+		// wait is limited because a process that is blocked in vfork cannot stop.
 		for end := time.Now().Add(slowPoll); !isStopped(r.mainPID) && time.Now().Before(end); {
 			time.Sleep(time.Millisecond)
 		}
 		r.takeTerminalBack()
 		_ = syscall.Kill(0, syscall.SIGTSTP)
-	default: // somebody has stopped it on purpose
+	default: // the job does not have the terminal, so the signal was sent with kill; leave the job stopped
 		r.continuedAt = 0
 	}
 }
@@ -219,7 +223,8 @@ func (r *run) giveTerminal() bool {
 
 func (r *run) takeTerminalBack() { r.tty.takeBack(r.group, r.mainPID) }
 
-// leaveTerminal ends the job's use of the terminal. A neighbour may have asked for it at the last moment.
+// releaseTerminal takes the terminal back from the job for good. It also resumes this program's process group
+// if a pipeline neighbour may have been suspended while requesting the terminal.
 func (r *run) leaveTerminal() {
 	shared := r.tty.isGiven() && !r.tty.givenAtStart
 	r.takeTerminalBack()

@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	// killMargin is how long before the deadline of a lease the job is killed:
-	// SIGKILL takes effect when the kernel next runs each process.
+	// killMargin is how long before the lease's deadline the job gets SIGKILL. The margin is needed because a
+	// process dies only when the kernel next schedules it.
 	killMargin = 100 * time.Millisecond
-	// holderHeadStart is how much earlier than the supervisor this program terminates a job. It goes first
-	// because it knows why the lease was lost.
+	// holderHeadStart delays the supervisor's own SIGTERM for an expiring lease. That lets this program
+	// terminate the job first, which is preferable because only this program knows why the lease was lost.
 	holderHeadStart = 250 * time.Millisecond
 	minRenewal      = 20 * time.Millisecond
-	slowPoll        = 250 * time.Millisecond // polling interval for checks that delay no lock waiter
+	slowPoll        = 250 * time.Millisecond // polling interval for checks that are not time-critical
 )
 
 // sessionLease is a lease that belongs to a ZooKeeper session, which a watchdog can close.
@@ -74,8 +74,8 @@ func (r *run) deadline() time.Time {
 	return r.lease.Deadline()
 }
 
-// leaseTimes returns the times at which the supervisor terminates the job unless this program renews them. It
-// schedules the next renewal well before then.
+// leaseDeadlines returns the times at which the supervisor sends SIGTERM and SIGKILL unless it receives new
+// deadlines. It also sets r.renewAt, so that new deadlines are sent well before then.
 func (r *run) leaseTimes() (times shutdown.Lease) {
 	now, end := watchdog.Now(), r.deadline()
 	if end.IsZero() {
@@ -110,6 +110,7 @@ func (r *run) nextLeaseCheck() time.Duration {
 	return min(wait, slowPoll)
 }
 
+// maintainLease sends the supervisor new deadlines when they are due, and applies OnSuspend.
 func (r *run) maintainLease() {
 	if !r.renewAt.IsZero() && !time.Now().Before(r.renewAt) {
 		r.request(watchdog.Request{Kind: watchdog.Renew, Lease: r.leaseTimes()})
@@ -127,8 +128,8 @@ func (r *run) maySuspend() bool { return r.session != nil && !r.outcome.Lost && 
 // isPaused reports whether the job is stopped by [SuspendStop].
 func (r *run) isPaused() bool { return r.suspended && r.OnSuspend == SuspendStop && !r.outcome.Lost }
 
-// recordEnd records whether the job may have outlived the lease. at is when its last process was seen to be
-// gone.
+// recordOverdue records whether the job may have outlived its lease. at is when the supervisor saw that the
+// last process had exited, on the watchdog.Now clock.
 func (r *run) recordEnd(at time.Duration) {
 	if end := r.deadline(); !end.IsZero() {
 		unseen := r.watchdog == nil && r.outcome.Lost && r.adoption.lacksProcfs()

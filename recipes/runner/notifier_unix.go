@@ -5,22 +5,22 @@ package runner
 import "time"
 
 const (
-	callbackTimeout     = 100 * time.Millisecond // limits the wait for one call
-	maxPendingCallbacks = 100                    // limits the pending calls; further ones are dropped
+	callbackTimeout     = 100 * time.Millisecond // how long enqueue waits for a callback to return
+	maxPendingCallbacks = 100                    // callbacks are dropped while this many are queued
 )
 
 // notifier runs the OnMessage, OnWarning and Notify callbacks in order on a separate goroutine, because a
 // callback that writes to a full pipe blocks.
 type notifier struct {
 	calls    chan func()
-	lastDone chan struct{} // closed when the last call has returned
+	lastDone chan struct{} // closed when the most recently queued callback has returned
 }
 
 // enqueue schedules f and waits briefly for it, unless an earlier call is still running.
 func (s *notifier) enqueue(f func()) {
 	if s.calls == nil {
 		s.calls = make(chan func(), maxPendingCallbacks)
-		go func(calls <-chan func()) { // ends after finish, when the last call returns
+		go func(calls <-chan func()) { // exits once finish has been called and the queue is empty
 			for call := range calls {
 				call()
 			}
@@ -57,7 +57,7 @@ func (s *notifier) wait(limit time.Duration) {
 	}
 }
 
-// finish waits for the last call, for a limited time.
+// finish closes the queue, and waits up to drainTimeout for the queued callbacks to return.
 func (s *notifier) finish() {
 	if s.calls != nil {
 		close(s.calls)

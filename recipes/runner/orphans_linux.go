@@ -17,35 +17,37 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// adoptions holds the adoption of each running job. While any exists, this program is a child subreaper.
+// orphanTrackers holds the tracker of each running job. While there is at least one, this program is a child
+// subreaper (PR_SET_CHILD_SUBREAPER), so orphaned descendants become its children.
 var adoptions struct {
 	mu      sync.Mutex
 	all     []*adoption
-	setByUs bool
+	setByUs bool // this package set the subreaper attribute, and must clear it
 }
 
-// adoption identifies a job's processes among the children of this program. They become its children if the
-// job has no watchdog or the watchdog was killed.
+// orphanTracker identifies a job's processes among the children of this program. They become its children if
+// the job has no watchdog or the watchdog was killed.
 type adoption struct {
 	mark  string        // the job's EnvRun variable as NAME=VALUE
-	began time.Duration // on the watchdog.Now clock
+	began time.Duration // when the job was started, on the watchdog.Now clock
 	// known maps the PID of each identified child to its start time. Children are remembered because a
 	// process's environment is unreadable during exec and exit.
 	known map[int]time.Duration
 
-	// These are protected by adoptions.mu.
+	// The following fields are protected by orphanTrackers.mu.
 	noWatchdog bool
 	group      int
 }
 
-// adoptOrphans makes this program the parent of its orphaned descendants until end is called. That lets it
-// find them and reap them, which a container's PID 1 might not do.
+// adoptOrphans makes this program the parent of its orphaned descendants until the returned tracker's
+// stopTracking method is called. This program can then find them and reap them, which a container's PID 1
+// might not do.
 func adoptOrphans(mark string) *adoption {
 	a := &adoption{mark: mark, began: watchdog.Now(), known: map[int]time.Duration{}}
 	adoptions.mu.Lock()
 	defer adoptions.mu.Unlock()
 	if len(adoptions.all) == 0 {
-		var was int32 // the program may have set it itself
+		var was int32 // nonzero if the calling program is already a subreaper
 		_ = unix.Prctl(unix.PR_GET_CHILD_SUBREAPER, uintptr(unsafe.Pointer(&was)), 0, 0, 0)
 		if adoptions.setByUs = was == 0; adoptions.setByUs {
 			_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // supported since Linux 3.4
@@ -90,7 +92,7 @@ func awaitDeath(pid int) {
 
 // children returns the children of this program that belong to the job.
 func (a *adoption) children() []int {
-	commands.forking.Lock() // until every new child is known
+	commands.forking.Lock() // wait until concurrent startChild calls have registered their children
 	children := watchdog.Children(os.Getpid())
 	commands.forking.Unlock()
 	adoptions.mu.Lock()
@@ -108,8 +110,9 @@ func (a *adoption) children() []int {
 	})
 }
 
-// owns reports whether a child belongs to the job. An orphan without a marker does so only if alone is set,
-// meaning that no other job could claim it.
+// belongsToJob reports whether child p belongs to the job whose initial process group is group. An orphan
+// that cannot be identified by its group or its EnvRun marker counts only if alone is set, meaning that every
+// other job has a watchdog.
 func (a *adoption) owns(p watchdog.Process, group int, alone bool) bool {
 	switch began, known := a.known[p.PID]; {
 	case p.PID == group, p.Group == group, known && began == p.Began:
@@ -133,8 +136,8 @@ func ReapOrphans() { startReaper() }
 // reapDelay lets one round reap many orphans, after other goroutines have reaped their own children.
 const reapDelay = 20 * time.Millisecond
 
-// startReaper starts the goroutine that reaps adopted orphans. It lasts as long as the program, because
-// a daemon stays its child after the command has ended.
+// startReaper starts the goroutine that reaps adopted orphans. The goroutine never exits, because an adopted
+// daemon remains a child of this program after its job is over.
 var startReaper = sync.OnceFunc(func() {
 	time.AfterFunc(reapDelay, func() {
 		died := make(chan os.Signal, 1)
@@ -148,8 +151,8 @@ var startReaper = sync.OnceFunc(func() {
 	})
 })
 
-// commands holds the PIDs from startChild, such as watchdogs and the main processes of jobs without a
-// watchdog. The reaper skips them.
+// ownChildren holds the PIDs of the processes started through startChild: watchdogs, and the main processes
+// of jobs without a watchdog. The orphan reaper skips them.
 var commands struct {
 	forking sync.RWMutex // read-locked from a fork until its process is in pids
 	pids    sync.Map
@@ -189,8 +192,8 @@ func reapOrphans() bool {
 	if pid == 0 {
 		return true
 	}
-	// waitid reports only one dead child, which hides the others until it is reaped. Give its goroutine time
-	// to reap it, then check each child.
+	// The zombie is not an orphan, and waitid keeps reporting it instead of the others. Give the goroutine
+	// that started it time to reap it. If it is still there afterwards, check each child individually.
 	time.Sleep(reapDelay)
 	if deadChild(unix.P_PID, pid) == 0 {
 		return false
@@ -206,15 +209,16 @@ func reapOrphans() bool {
 // reap reaps a dead child if it is an orphan, and reports whether it was.
 func reap(pid int) bool {
 	group, err := syscall.Getpgid(pid)
-	inOwnGroup := group == syscall.Getpgrp() && group != 0 // 0 is any group outside the container
+	inOwnGroup := group == syscall.Getpgrp() && group != 0 // every group outside this PID namespace is reported as 0
 	if isCommand(pid) || err != nil || inOwnGroup || hasHandle(pid) {
 		return false
 	}
-	_, _ = syscall.Wait4(pid, nil, syscall.WNOHANG, nil) // Run may have been faster
+	_, _ = syscall.Wait4(pid, nil, syscall.WNOHANG, nil) // the job's supervisor may have reaped it first
 	return true
 }
 
-// hasHandle reports whether this program has a pidfd of the process, as every os.Process has since Linux 5.4.
+// hasPidfd reports whether this program has a pidfd for the process. Since Linux 5.4 every os.Process holds
+// one, so it indicates that other code in this program will wait for the process.
 func hasHandle(pid int) bool {
 	files, _ := os.ReadDir("/proc/self/fdinfo") // on an error it returns the names so far
 	for _, f := range files {
@@ -226,7 +230,8 @@ func hasHandle(pid int) bool {
 	return false
 }
 
-// deadChild returns the id of a dead child without reaping it, or 0.
+// peekZombie returns the PID of an exited child without reaping it, or 0. The arguments are those of
+// waitid(2).
 func deadChild(idType, id int) int {
 	var info struct { // siginfo_t; package unix hides the process id
 		_   [3]int32

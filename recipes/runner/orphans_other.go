@@ -2,7 +2,7 @@
 
 package runner
 
-// adoption does nothing: only on Linux can a process other than PID 1 adopt orphans.
+// orphanTracker is a stub, because adopting orphaned processes is implemented only on Linux.
 type adoption struct{}
 
 func adoptOrphans(string) *adoption { return nil }

@@ -15,16 +15,17 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/rawpipe"
 )
 
-// drainTime is how long the pipes are read after the job has ended. A daemon may keep one open.
+// drainTimeout limits how long output is read after the job is over. A daemon may keep a pipe open
+// indefinitely.
 const drainTime = time.Second
 
-// pipes connect the command to readers and writers that are not files.
+// pipes connects the command's standard streams to readers and writers that are not files.
 type pipes struct {
-	theirs []*os.File // ends for the command, and files opened for it
-	ours   []*os.File // ends that this process reads
-	input  *os.File   // end that this process writes, or nil
-	source io.Reader  // copied to input
-	copies []func()   // to run once the command has started
+	theirs []*os.File // the command's pipe ends and /dev/null; closed after it starts
+	ours   []*os.File // read ends of the stdout and stderr pipes
+	input  *os.File   // write end of the stdin pipe, or nil
+	source io.Reader  // copied to stdinWriter
+	copies []func()   // each copies one output pipe; started by startCopying
 	wg     sync.WaitGroup
 }
 
@@ -48,7 +49,8 @@ func (p *pipes) files(stdin io.Reader, stdout, stderr io.Writer) ([]*os.File, er
 	return []*os.File{in, out, errs}, nil
 }
 
-// same reports whether two writers are equal. Some cannot be compared.
+// sameWriter reports whether a == b. It returns false for types that are not comparable, for which == would
+// panic.
 func same(a, b io.Writer) bool {
 	return (a == nil && b == nil) || (a != nil && b != nil && reflect.TypeOf(a).Comparable() && reflect.TypeOf(b).Comparable() && a == b)
 }
@@ -121,7 +123,7 @@ func (p *pipes) writer(w io.Writer) (*os.File, error) {
 	return theirs, nil
 }
 
-// maxPipeSize is the most that Linux lets a pipe of an ordinary user hold.
+// maxPipeSize is Linux's default limit on the capacity of an unprivileged user's pipe.
 const maxPipeSize = 1 << 20
 
 // outputPipe reads a pipe until its deadline and then drains the buffered data, because a slow destination
@@ -138,7 +140,7 @@ func (o *outputPipe) Read(b []byte) (int, error) {
 	}
 	raw, err := o.file.SyscallConn()
 	if err == nil {
-		err = raw.Control(func(fd uintptr) { n, _ = syscall.Read(int(fd), b) }) // it does not block
+		err = raw.Control(func(fd uintptr) { n, _ = syscall.Read(int(fd), b) }) // the descriptor is non-blocking
 	}
 	if err != nil || n <= 0 {
 		return 0, io.EOF
@@ -147,10 +149,11 @@ func (o *outputPipe) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// started closes the command's ends, and starts to copy.
+// startCopying closes this process's copies of the command's files, and starts the goroutines that copy input
+// and output. Call it after the command has started.
 func (p *pipes) started() {
 	for _, f := range p.theirs {
-		_ = f.Close() // this process has written nothing
+		_ = f.Close() // the command has its own copy
 	}
 	for _, f := range p.copies {
 		p.wg.Go(f) // returns at EOF or at the deadline set by finish
@@ -164,7 +167,7 @@ func (p *pipes) started() {
 	}
 }
 
-// finish reads the rest of the output.
+// finish stops writing input, waits for the remaining output to be copied, and closes the output pipes.
 func (p *pipes) finish() {
 	if p.input != nil {
 		_ = p.input.SetWriteDeadline(time.Now())

@@ -15,10 +15,10 @@ func Run(context.Context, Command, Lease) (Outcome, error) { return Outcome{}, E
 // Supported reports whether Run can run commands on this system.
 func Supported() bool { return false }
 
-// DismissGuard does nothing.
+// DismissGuard does nothing, because this system has no watchdog (guard) process.
 func DismissGuard(*ops.Conn) {}
 
-// PrepareGuard does nothing.
+// PrepareGuard does nothing, because this system has no watchdog (guard) process.
 func PrepareGuard() (stop func()) { return func() {} }
 
 // Guard returns ErrUnsupported.

@@ -128,7 +128,8 @@ func (r *run) mayStart(ctx context.Context) error {
 	return r.checkLease()
 }
 
-// watchdogWakeInterval limits how long a watchdog can stay suspended.
+// watchdogWakeInterval is the longest interval of the event loop's timer. Each time the timer fires, the
+// watchdog gets SIGCONT in case it has been suspended.
 const watchdogWakeInterval = 2 * time.Second
 
 // watch handles events until the job is over. If ctx was cancelled, it returns the cause.
@@ -163,7 +164,7 @@ func (r *run) watch(ctx context.Context) (cause error) {
 			r.handleLeaseLoss(r.lease.Err())
 		case <-done:
 			done, cause = nil, context.Cause(ctx)
-			r.forwardPending() // the job may already have received one of these signals
+			r.forwardPending() // forward first, so that a job that already received SIGTERM does not get it twice
 			r.request(watchdog.Request{Kind: watchdog.Terminate})
 		case <-timer.C:
 			if r.watchdog != nil {
@@ -182,7 +183,7 @@ func (r *run) watch(ctx context.Context) (cause error) {
 	return cause
 }
 
-// request sends req to the supervisor. Errors are ignored because watch detects a dead watchdog.
+// sendRequest sends req to the supervisor. Errors are ignored because eventLoop detects a dead watchdog.
 func (r *run) request(req watchdog.Request) { _ = r.supervisor.send(req) }
 
 func (r *run) handle(report watchdog.Report) (over bool) {
@@ -191,7 +192,7 @@ func (r *run) handle(report watchdog.Report) (over bool) {
 		r.handleObserved(report.Signal, report.At)
 	case watchdog.MainExited:
 		r.recordStatus(report.Status)
-		r.leaveTerminal() // Ctrl-C must reach this program while it waits for the rest
+		r.leaveTerminal() // Ctrl-C must reach this program while it waits for the job's remaining processes
 	case watchdog.Decided:
 		r.explain(report.Notice, joinNames(report.Names))
 	case watchdog.Unsignalled:

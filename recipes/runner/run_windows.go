@@ -19,10 +19,10 @@ import (
 // Supported reports whether Run can run commands under a lease on this system.
 func Supported() bool { return false }
 
-// DismissGuard does nothing.
+// DismissGuard does nothing, because no watchdog (guard) process is used on Windows.
 func DismissGuard(*ops.Conn) {}
 
-// PrepareGuard does nothing.
+// PrepareGuard does nothing, because no watchdog (guard) process is used on Windows.
 func PrepareGuard() (stop func()) { return func() {} }
 
 // Guard returns ErrUnsupported.
@@ -62,7 +62,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 		return o, startError(c.Argv[0], err)
 	}
 	err = r.watch(ctx, cmd.Process)
-	_ = cmd.Wait() // it copies the rest of the output; the status follows
+	_ = cmd.Wait() // waits for the remaining output; the exit code is read below
 	if o.Code = cmd.ProcessState.ExitCode(); uint32(o.Code) == uint32(windows.STATUS_CONTROL_C_EXIT) {
 		o.Code, o.Signal = 128+int(syscall.SIGINT), syscall.SIGINT
 	}
@@ -72,7 +72,7 @@ func Run(ctx context.Context, c Command, lease Lease) (o Outcome, err error) {
 // errNoProgram replaces a Windows error message that contains a literal %1 instead of the file name.
 var errNoProgram = errors.New("not a Windows executable; if it is a script, put its interpreter before it, such as 'powershell -File' or 'bash'")
 
-// run is one call of Run.
+// run is the state of one Run call.
 type run struct {
 	Command
 	job            winproc.Job
@@ -80,7 +80,7 @@ type run struct {
 	wasInterrupted bool
 }
 
-// listen starts to handle Ctrl-C, and the closing of the console, which Go calls SIGTERM.
+// handleSignals installs handlers for Ctrl-C and for the console being closed, which Go reports as SIGTERM.
 func (r *run) listen() (stop func()) {
 	if r.IgnoreSignals {
 		return func() {}
@@ -97,10 +97,11 @@ func (r *run) listen() (stop func()) {
 	}
 }
 
-// outputTime limits the wait for output that a surviving process keeps open.
+// drainTimeout limits the wait for EOF on output pipes that a surviving process keeps open.
 const outputTime = time.Second
 
-// start starts the command suspended, so that it can start nothing outside the job.
+// start creates the command suspended, adds it to the job object, and then resumes it. Otherwise the command
+// could start a child outside the job object.
 func (r *run) start(path string) (*exec.Cmd, error) {
 	cmd := &exec.Cmd{Path: path, Args: r.Argv, Env: r.Env, Dir: r.Dir, Stdout: r.Stdout, Stderr: r.Stderr}
 	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED}
@@ -141,13 +142,13 @@ func (r *run) start(path string) (*exec.Cmd, error) {
 // killedExitCode is the exit code of a job that Run killed, as for SIGKILL on Unix.
 const killedExitCode = 128 + int(syscall.SIGKILL)
 
-// leftoverPause is the interval at which Run checks whether the last process of a job has ended.
+// leftoverPollInterval is how often Run checks whether the job's remaining processes have exited.
 const leftoverPause = 10 * time.Millisecond
 
 // watch handles events until the job is over. If ctx was cancelled, it returns the cause.
 func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 	exited := make(chan struct{})
-	go func() { // ends with the process
+	go func() { // exits when the process does
 		defer close(exited)
 		_ = first.WithHandle(func(h uintptr) { _, _ = windows.WaitForSingleObject(windows.Handle(h), windows.INFINITE) })
 	}()
@@ -181,7 +182,8 @@ func (r *run) watch(ctx context.Context, first *os.Process) (cause error) {
 	}
 }
 
-// interrupt leaves the first Ctrl-C to the command, and kills it at the second.
+// interrupt records the first Ctrl-C, which the console also delivers to the command. A second Ctrl-C kills
+// the job.
 func (r *run) interrupt(s os.Signal) {
 	if r.wasInterrupted {
 		if r.OnMessage != nil {

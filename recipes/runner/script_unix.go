@@ -12,10 +12,11 @@ import (
 	"github.com/zooctl/zooctl/internal/text/errtext"
 )
 
-// scriptShell runs a script without a #! line, as it does for flock, env and cron.
+// scriptShell is the interpreter for scripts without a #! line. flock, env and cron use the same fallback.
 const scriptShell = "/bin/sh"
 
-// firstLine returns as much of a file's first line as Linux reads.
+// firstLine returns a file's first line, truncated to the 256 bytes in which Linux looks for a #!
+// interpreter.
 func firstLine(path string) (line string, readable bool) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -27,7 +28,8 @@ func firstLine(path string) (line string, readable bool) {
 	return line, true
 }
 
-// isPlainScript reports whether a file that the kernel cannot execute is text, and not a program for another machine.
+// isPlainScript reports whether a file that failed with ENOEXEC looks like a shell script, rather than a
+// binary for another platform.
 func isPlainScript(path string) bool {
 	line, readable := firstLine(path)
 	return readable && !strings.ContainsRune(line, 0)

@@ -12,11 +12,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// sentinels is the state of a run's signal sentinels. See package sentinel.
+// sentinels is the state of a run's signal sentinels: idle processes that reveal which signals a process
+// group receives. They are used to detect Ctrl-C, Ctrl-Z, background terminal access and the stop of a
+// systemd unit.
 type sentinels struct {
 	observeAt time.Time          // when to call maintainSentinel; zero if not scheduled
 	typed     syscall.Signal     // the last keyboard signal that reached only the job
-	keysKnown bool               // typed is reliable: a sentinel that checks the sender has seen every keyboard signal
+	keysKnown bool               // keyboardSignal is reliable: a sentinel that can tell keypresses from kill has seen every keyboard signal
 	own       *sentinel.Sentinel // in this program's group, to distinguish Ctrl-C from 'kill -INT'
 }
 
@@ -26,8 +28,9 @@ func (r *run) isObservedFromStart() bool {
 	return r.tty.isGiven() || (r.tty != nil && !r.IgnoreSignals)
 }
 
-// scheduleSentinel schedules maintainSentinel for a new job. Short jobs exit first and avoid the cost.
-// Nothing is scheduled under a low process limit, where a sentinel could displace a job.
+// scheduleSentinel schedules maintainSentinel for a new job. The delay lets short jobs exit without the cost
+// of starting a sentinel. Nothing is scheduled under a low process limit, where a sentinel could prevent a
+// job from starting.
 func (r *run) scheduleSentinel() {
 	const shortJob, shortItem = 10 * time.Millisecond, 100 * time.Millisecond
 	switch {
@@ -46,6 +49,8 @@ func (r *run) nextSentinelCheck() time.Duration {
 	return time.Until(r.observeAt)
 }
 
+// maintainSentinel asks the supervisor for the sentinel that scheduleSentinel postponed, once it is due and
+// needed.
 func (r *run) maintainSentinel() {
 	if r.nextSentinelCheck() > 0 {
 		return
@@ -54,11 +59,11 @@ func (r *run) maintainSentinel() {
 	switch {
 	case !r.IgnoreSignals:
 		r.request(watchdog.Request{Kind: watchdog.ObserveUnit})
-	case watchdog.StopsForTerminal(r.mainPID): // its parent sees the stop, so it needs no sentinel yet
+	case watchdog.StopsForTerminal(r.mainPID): // terminal access would stop the main process, which its parent can see without a sentinel
 		r.observeAt = time.Now().Add(watchdogWakeInterval)
-	default: // a wrapper such as su hides its child's requests for the terminal
+	default: // a wrapper such as su does not stop when its child accesses the terminal
 		r.observe()
-		r.continuedAt = watchdog.Now() // a child that has already stopped repeats its request when resumed
+		r.continuedAt = watchdog.Now() // makes maintainTerminal resume a child that has already stopped, so that the sentinel sees it retry
 	}
 }
 
@@ -68,7 +73,7 @@ func (r *run) observe() { r.request(watchdog.Request{Kind: watchdog.ObserveTermi
 // observeOwnGroup starts a sentinel in this program's process group if keyboard signals go to that group.
 func (r *run) observeOwnGroup() {
 	if r.isObservedFromStart() && !r.tty.isGiven() {
-		r.own, _ = sentinel.Start(sentinel.Options{Group: unix.Getpgrp()}) // without it, a key is detected only if it kills the command
+		r.own, _ = sentinel.Start(sentinel.Options{Group: unix.Getpgrp()}) // if this fails, Ctrl-C is detected only if it kills the command
 	}
 }
 
@@ -80,11 +85,12 @@ func (r *run) finishOwnSentinel() syscall.Signal {
 	return own.Finish()
 }
 
-// noteForeground records that group has the terminal. The sentinel may miss a key that goes to any group but
-// the job's initial one.
+// noteForeground records that group is the terminal's foreground group. If it is not the job's initial group,
+// the sentinel may miss keyboard signals.
 func (r *run) noteForeground(group int) { r.keysKnown = r.keysKnown && group == r.group }
 
-// codeTimeout is the exit code of timeout(1), which can send SIGINT to its own process group.
+// timeoutExitCode is the exit code of timeout(1) when the time is up. timeout can send SIGINT to its own
+// process group, which must not be mistaken for Ctrl-C.
 const codeTimeout = 124
 
 // recordKeySignal records a signal that the job's group received, if it may have come from the keyboard.

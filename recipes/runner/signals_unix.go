@@ -39,7 +39,7 @@ func (r *run) listen() (stop func()) {
 	}
 }
 
-// forwardPending passes on the signals that have come so far.
+// forwardPending forwards the signals that are queued in r.signals.
 func (r *run) forwardPending() {
 	for range len(r.signals) {
 		if s, ok := (<-r.signals).(syscall.Signal); ok {
@@ -48,7 +48,7 @@ func (r *run) forwardPending() {
 	}
 }
 
-// forward passes on a signal that this program has received.
+// forwardSignal forwards a signal that this program received to the job.
 func (r *run) forward(s syscall.Signal) {
 	switch s {
 	case syscall.SIGTSTP:

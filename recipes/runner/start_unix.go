@@ -62,11 +62,11 @@ func (r *run) launch(job watchdog.Job) error {
 		return r.launchDirectly(job)
 	}
 	err := r.launchWithWatchdog(job)
-	if errors.Is(err, errNoWatchdog) { // an idle watchdog may just have been killed
+	if errors.Is(err, errNoWatchdog) { // retry once, because the idle watchdog may just have been killed
 		err = r.launchWithWatchdog(job)
 	}
 	if (r.IgnoreSignals || hasLowProcessLimit()) && r.session != nil && isAtProcessLimit(err) {
-		if r.IgnoreSignals && leasedJobs.Load() > 1 { // prefer fewer jobs with a watchdog to more jobs without
+		if r.IgnoreSignals && leasedJobs.Load() > 1 { // a worker should run fewer parallel jobs rather than run them without a watchdog
 			return syscall.EAGAIN
 		}
 		disableWatchdogs(r.session.Conn())
@@ -102,6 +102,8 @@ func (r *run) launchWithWatchdog(job watchdog.Job) error {
 	return r.requestStart(job)
 }
 
+// requestStart borrows a watchdog and asks it to start job. If the watchdog is at fault, the error wraps
+// errNoWatchdog.
 func (r *run) requestStart(job watchdog.Job) error {
 	var conn *ops.Conn
 	if r.session != nil {
@@ -126,7 +128,7 @@ func (r *run) requestStart(job watchdog.Job) error {
 		return fmt.Errorf("%w: %w", errNoWatchdog, report.Errno)
 	case alive && report.Kind == watchdog.Failed && report.Errno == syscall.EAGAIN && g.isSlot:
 		g.stop()
-		if pool.giveBack(nil); pool.hasIdle() { // idle slots take processes too
+		if pool.giveBack(nil); pool.hasIdle() { // an idle slot already has a subreaper process, so retry with that slot
 			return r.requestStart(job)
 		}
 		return report.Errno
@@ -135,11 +137,12 @@ func (r *run) requestStart(job watchdog.Job) error {
 		return report.Errno
 	}
 	g.subreaperPID = report.Keeper
-	r.supervisor, r.pool, r.watchdog = g, pool, g // if it was killed meanwhile, watch finds that out
+	r.supervisor, r.pool, r.watchdog = g, pool, g // if the watchdog has been killed, eventLoop detects that
 	r.mainPID, r.group, r.keysKnown = report.First, report.Group, report.ChecksSender
 	return nil
 }
 
+// launchDirectly starts job as a child of this program, without a watchdog.
 func (r *run) launchDirectly(job watchdog.Job) (err error) {
 	if r.tty != nil {
 		stops.mu.Lock()
@@ -167,16 +170,17 @@ func (r *run) launchDirectly(job watchdog.Job) (err error) {
 // orphanedJobs counts the jobs that this program must terminate itself because their watchdog was killed.
 var orphanedJobs atomic.Int32
 
-// awaitOtherOrphans returns when this program may die without leaving a job behind.
+// awaitOtherOrphans waits until every job whose watchdog was killed has exited. Until then this program must
+// stay alive, because nothing else would terminate those jobs.
 func awaitOtherOrphans() {
 	for orphanedJobs.Load() > 0 {
 		time.Sleep(minRenewal)
 	}
 }
 
-// terminateOrphans terminates a job whose watchdog was killed. The watchdog is the job's parent, so the
-// signal may have been meant for this program. Also, nothing would terminate the job if this program were
-// killed next.
+// terminateOrphans terminates a job whose watchdog was killed, using an in-process supervisor. The job is not
+// allowed to continue for two reasons. It may have run 'kill -9 $PPID' in order to kill zooctl, and nothing
+// would terminate it if this program were killed next.
 func (r *run) terminateOrphans() {
 	r.watchdogKilled = true
 	r.pool.addOrphaned(1)

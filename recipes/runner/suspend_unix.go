@@ -14,12 +14,12 @@ import (
 const notSuspended = "not stopped: a stopped command would lose its lock"
 
 var (
-	leasedJobs     atomic.Int32 // jobs that run under a lease, which suspending this program would lose
-	forwardingRuns atomic.Int32 // runs that handle signals, including SIGTSTP, themselves
+	leasedJobs     atomic.Int32 // number of jobs under a lease; their leases would expire if this program were suspended
+	forwardingRuns atomic.Int32 // number of Run calls that handle signals, including SIGTSTP, themselves
 )
 
-// betweenJobs is how long a worker still counts as busy after a job. It holds a claim while it records one
-// result and starts the next job.
+// busyAfterJob is how long a worker keeps rejecting Ctrl-Z after a job exits. The worker still holds a claim
+// on an item while it records the result and starts the next job.
 const betweenJobs = time.Second
 
 // suspension is the state of the SIGTSTP handler for parallel jobs.
@@ -37,7 +37,7 @@ func (r *run) preventSuspension() (allow func()) {
 	defer suspension.Unlock()
 	leasedJobs.Add(1)
 	suspension.onMessage = r.OnMessage
-	mayHandle := r.JobControl || r.SuspendSignals != nil // other callers may have their own handler
+	mayHandle := r.JobControl || r.SuspendSignals != nil // a caller that sets neither field may handle SIGTSTP itself
 	if r.IgnoreSignals && mayHandle && !suspension.handled && !isIgnored(syscall.SIGTSTP) {
 		suspension.handled = true
 		received := make(chan os.Signal, 1)

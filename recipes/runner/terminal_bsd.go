@@ -18,10 +18,10 @@ const (
 // isIgnored returns false: Go cannot report whether a job control signal was inherited as ignored.
 func isIgnored(syscall.Signal) bool { return false }
 
-// restoreDefault leaves the signal ignored: Go has no call for its default action.
+// restoreDefault does nothing, so the signal stays ignored. Go has no API for restoring its default action.
 func restoreDefault(syscall.Signal) {}
 
-// stopSelf stops this program, and returns when it continues.
+// stopSelf suspends this program, and returns when it is resumed.
 func stopSelf() { _ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) }
 
 // These functions do nothing because they need Linux's /proc.

@@ -20,11 +20,11 @@ const (
 // inherited as ignored.
 func isIgnored(s syscall.Signal) bool { return ownprocess.IsIgnored(s) }
 
-// restoreDefault gives an ignored signal its default action, for which Go has no call.
+// restoreDefault restores the default action of an ignored signal, which package os/signal cannot do.
 func restoreDefault(s syscall.Signal) { ownprocess.RestoreDefault(s) }
 
-// stopSelf stops this program as Ctrl-Z would, and returns when it continues. Without a shell that could
-// continue it, the kernel does not stop it.
+// stopSelf suspends this program as Ctrl-Z would, and returns when it is resumed. In an orphaned process
+// group, which no shell could resume, the kernel discards the signal.
 func stopSelf() { ownprocess.Raise(syscall.SIGTSTP) }
 
 func isStopped(pid int) bool {
@@ -43,8 +43,8 @@ func tree(pid int) (all []watchdog.Process) {
 	return all
 }
 
-// continueStopped resumes the stopped members of group in the process tree rooted at first. Sending SIGCONT
-// to the whole group would also discard a stop signal that its signal sentinel has just received.
+// continueStopped resumes the stopped members of group in the process tree rooted at mainProcess. Sending
+// SIGCONT to the whole group would also discard a stop signal that its signal sentinel has just received.
 func continueStopped(first, group int) {
 	for _, p := range tree(first) {
 		if p.Group == group && p.State == 'T' {
@@ -53,7 +53,7 @@ func continueStopped(first, group int) {
 	}
 }
 
-// hasDescendantIn reports whether first or one of its descendants is in group.
+// hasDescendantIn reports whether mainProcess or one of its descendants is in the given process group.
 func hasDescendantIn(first, group int) bool {
 	return slices.ContainsFunc(tree(first), func(p watchdog.Process) bool { return p.Group == group })
 }

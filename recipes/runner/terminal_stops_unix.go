@@ -10,7 +10,7 @@ import (
 	"syscall"
 )
 
-// stopSignals go to a process group that uses the terminal in the background.
+// stopSignals are the signals that the kernel sends to a background process group that accesses the terminal.
 var stopSignals = []syscall.Signal{syscall.SIGTTIN, syscall.SIGTTOU}
 
 // stops tracks the handling of stopSignals. They are caught while a job runs, so they do not suspend this
@@ -22,7 +22,7 @@ var stops struct {
 	ignored   []syscall.Signal // signals that were ignored before the first listener
 }
 
-// listenForStops sends the stopSignals to c.
+// listenForStops relays SIGTTIN and SIGTTOU to c until stop is called.
 func listenForStops(c chan os.Signal) (stop func()) {
 	stops.mu.Lock()
 	defer stops.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal is the controlling terminal of this program. If there is none, it is nil, and its methods
-// do nothing.
+// terminal is this program's controlling terminal. A nil *terminal means that there is none. "Giving" the
+// terminal to a process group means making that group the foreground group.
 type terminal struct {
 	file         *os.File
 	requests     chan os.Signal // SIGTTIN and SIGTTOU sent to this program's process group
@@ -73,7 +73,7 @@ func atTerminal(f any) bool {
 	if !ok || file == nil {
 		return false
 	}
-	raw, err := file.SyscallConn() // Fd would make the file block
+	raw, err := file.SyscallConn() // file.Fd would put the descriptor in blocking mode
 	if err != nil {
 		return false
 	}
@@ -85,7 +85,7 @@ func atTerminal(f any) bool {
 	return err == nil && is
 }
 
-// owner returns the foreground group, or 0.
+// foregroundGroup returns the terminal's foreground process group, or 0 on error.
 func (t *terminal) owner() int {
 	group, err := unix.IoctlGetInt(int(t.file.Fd()), unix.TIOCGPGRP)
 	if err != nil {
@@ -113,8 +113,9 @@ func (t *terminal) give(group int) bool {
 	return true
 }
 
-// takeBack makes this program the foreground group again, and restores the modes of the terminal,
-// which a killed command cannot do. It does nothing if a shell has taken the terminal meanwhile.
+// takeBack moves this program's process group back to the foreground. Unless the saved terminal modes may be
+// stale, it also restores them, which a killed command cannot do. It leaves the terminal alone if a live
+// group other than jobGroups, such as the shell's, has taken it.
 func (t *terminal) takeBack(jobGroups ...int) {
 	if t == nil || !t.given {
 		return
@@ -131,8 +132,8 @@ func (t *terminal) takeBack(jobGroups ...int) {
 	}
 }
 
-// yield moves this program's process group to the foreground without restoring the terminal modes, and
-// reports whether the group is now in the foreground. It takes the terminal from the job or from a
+// reclaimForPipeline moves this program's process group to the foreground without restoring the terminal
+// modes, and reports whether the group is now in the foreground. It takes the terminal from the job or from a
 // descendant's group, as with a nested zooctl, but never from the calling shell.
 func (t *terminal) yield(group, first int) bool {
 	owner := t.owner()

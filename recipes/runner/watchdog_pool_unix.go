@@ -26,13 +26,14 @@ type watchdogPool struct {
 	files func() ([2]*os.File, error)   // returns the watchdogs' stdout and stderr
 	spare atomic.Pointer[spareWatchdog] // prestarted; becomes the first watchdog
 
-	// Parallel jobs share one watchdog, in which each job has a slot. These fields are protected by chooseMu.
+	// Parallel jobs share one watchdog, in which each job has a slot: its own socket and subreaper process.
+	// These fields are protected by selectMu.
 	chooseMu    sync.Mutex
 	shared      *watchdogProcess
 	hasNoSlots  bool      // sharing failed, so each job needs its own watchdog
 	noRoomUntil time.Time // until then, the process limit is assumed too low for a watchdog
 
-	// These are protected by pools.mu.
+	// The following fields are protected by pools.mu.
 	idle     []*watchdogProcess
 	exiting  []*watchdogProcess // killed by DismissGuard and not yet reaped
 	busy     int
@@ -48,7 +49,7 @@ var pools = struct {
 // Guard starts a watchdog for a session before any command runs. If this program is killed while it waits for
 // a lock, the watchdog closes the session at once. The watchdog is stopped when the session ends.
 func Guard(c *ops.Conn) error {
-	ownprocess.ReserveThreads() // the watchdog may use up the process limit
+	ownprocess.ReserveThreads() // do this first, because the watchdog may use up the process limit
 	pools.mu.Lock()
 	p := pools.all[c]
 	guarded := p != nil && p.busy > 0
@@ -126,8 +127,8 @@ func (p *watchdogPool) stopShared() {
 	}
 }
 
-// giveBackUnfit takes back a watchdog that lacked the resources to start a job. If g is a slot, the pool
-// stops using slots.
+// releaseExhausted undoes borrowWatchdog for a watchdog that lacked the resources to start a job. If g is a
+// slot, it is closed and the pool creates no more slots.
 func (p *watchdogPool) giveBackUnfit(g *watchdogProcess) {
 	if g.isSlot {
 		p.chooseMu.Lock()
@@ -229,8 +230,9 @@ func openNull() ([2]*os.File, error) {
 	return [2]*os.File{null, null}, err
 }
 
-// openSessionPipe returns the pipe through which a session's watchdogs agree on which of them closes the
-// session, and when. It holds a one-byte token.
+// openSessionPipe returns the write and read ends of a pipe that all watchdogs of a session inherit. The pipe
+// holds a one-byte token. If this program dies, the watchdog that reads the token closes the session, once
+// the others have closed the write end to signal that their jobs are over.
 func openSessionPipe() ([2]*os.File, error) {
 	over, live, err := os.Pipe()
 	if err == nil {
@@ -264,7 +266,7 @@ func (p *watchdogPool) discard(g *watchdogProcess) {
 func (p *watchdogPool) replaceWatchdog() {
 	p.giveBack(nil)
 	if p.conn != nil && p.conn.Err() == nil {
-		_ = Guard(p.conn) // the next job reports a failure
+		_ = Guard(p.conn) // if this fails, the next job tries again and reports the error
 	}
 }
 
@@ -279,7 +281,7 @@ func (p *watchdogPool) addOrphaned(n int) {
 	switch files, _ := p.files(); {
 	case p.conn == nil:
 	case before == 0:
-		_, _ = files[1].Read(make([]byte, 1)) // watchdogs read the token only after this program dies
+		_, _ = files[1].Read(make([]byte, 1)) // does not block: watchdogs take the token only after this program dies
 	case p.orphaned == 0:
 		_, _ = files[0].Write([]byte{0}) // on failure, the session is left to expire
 	}

@@ -11,12 +11,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/watchdog"
 )
 
-// spareWatchdog is a watchdog that was started ahead of its session.
+// spareWatchdog is a watchdog that [PrepareGuard] started before its ZooKeeper session was opened.
 type spareWatchdog struct {
 	files   func() ([2]*os.File, error)
-	started func() (*watchdogProcess, error) // waits for the start
+	started func() (*watchdogProcess, error) // starts the watchdog on the first call, and returns the same result afterwards
 }
 
+// unclaimedSpare holds the watchdog from PrepareGuard until a session takes it.
 var spare atomic.Pointer[spareWatchdog]
 
 // PrepareGuard starts a watchdog in advance for the next session that needs one. A watchdog takes longer to
@@ -34,10 +35,10 @@ func PrepareGuard() (stop func()) {
 	if !spare.CompareAndSwap(nil, s) {
 		return func() {}
 	}
-	if hasLowProcessLimit() { // otherwise Guard does this while the watchdog starts
+	if hasLowProcessLimit() { // with a normal limit this can wait until Guard, where it overlaps with the watchdog's startup
 		ownprocess.ReserveThreads()
 	}
-	// With one processor, a goroutine would start the watchdog only once the caller blocks.
+	// Start the watchdog synchronously. With GOMAXPROCS=1, a goroutine would not run until the caller blocks.
 	_, _ = s.started() // claim and stop handle a failure
 	return func() {
 		if !spare.CompareAndSwap(s, nil) {

@@ -20,8 +20,9 @@ const watchdogRole = "guard"
 
 var _ = reexec.Register(watchdogRole, closeDeadOwnersSession)
 
-// closeDeadOwnersSession closes the ZooKeeper session of the process that started this watchdog. It is the
-// only work left for a watchdog that reaches main.
+// closeDeadOwnersSession runs in a watchdog after the process that started it has died, and closes that
+// process's ZooKeeper session. The watchdog does all its other work during package initialization, before
+// main.
 func closeDeadOwnersSession() int {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
 	var handle ops.SessionHandle
@@ -36,7 +37,8 @@ func closeDeadOwnersSession() int {
 	return 0
 }
 
-// watchdogProcess is this program's handle to a watchdog, or to one slot of a shared watchdog.
+// watchdogProcess is this program's handle to a watchdog, or to a slot in a watchdog that parallel jobs
+// share. A slot runs one job at a time.
 type watchdogProcess struct {
 	pid          int
 	dir          string // its working directory, which jobs inherit
@@ -85,7 +87,7 @@ func (g *watchdogProcess) addSlot() (*watchdogProcess, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = syscall.Close(theirs) }() // the request has a copy
+	defer func() { _ = syscall.Close(theirs) }() // the watchdog receives its own copy of the descriptor
 	if err := g.send(watchdog.Request{Kind: watchdog.AddSlot, Job: watchdog.Job{Files: []int{theirs}}}); err != nil {
 		_ = link.Close()
 		return nil, err
@@ -107,7 +109,7 @@ func (g *watchdogProcess) closeSlot() {
 }
 
 func workingDir() string {
-	dir, _ := syscall.Getwd() // it may be deleted
+	dir, _ := syscall.Getwd() // "" if the directory has been deleted
 	return dir
 }
 
@@ -160,7 +162,7 @@ func (g *watchdogProcess) stop() {
 	}
 	forgetChild(g.pid)
 	_ = g.link.Close()
-	for range g.inbox { // until receive has ended
+	for range g.inbox { // drain until the receive goroutine exits
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/hold"
 )
 
-// HolderRole is the reexec role of a holder: a background process that holds a lock or an ephemeral znode for
-// a script.
+// HolderRole is the role name (see package reexec) under which zooctl restarts itself as a holder: a
+// background process that holds a lock or an ephemeral znode for a script.
 //
 // The holder reads the secrets that the user typed from stdin, and writes messages to stderr. Once it holds
 // the resource, it writes the command's output to stderr between two NUL bytes. It releases the resource if
@@ -30,7 +30,7 @@ const outputAck = '!'
 
 // Holder describes a zooctl command line to run in a holder process.
 type Holder struct {
-	Words, Env []string
+	Words, Env []string // command-line arguments and environment
 	Secrets    map[string][]byte
 	Out, Err   io.Writer // receive the holder's output and messages
 }
@@ -67,7 +67,7 @@ func (h Holder) Start(ctx context.Context) error {
 	}
 	switch {
 	case err == nil && stop():
-		_, _ = stdin.Write([]byte{outputAck}) // 'lock check' reports a process that has died since
+		_, _ = stdin.Write([]byte{outputAck}) // if the holder has just died, 'lock check' will report that
 		_, err = answer.WriteTo(h.Out)
 		return errors.Join(err, run.Process.Release())
 	case err == nil, errors.Is(err, io.EOF): // if err is nil, SIGTERM came too late; closing stdin makes the holder exit
@@ -122,9 +122,10 @@ type HolderProcess struct {
 	Signals *Signals
 }
 
-// Serve calls keep with a context that is cancelled when process PID exits. keep writes the command's output
-// to answer and then calls held. From then on signals do not cancel the context, because the script may
-// receive the same signal and needs the resource during its cleanup. See also [UntilKilled].
+// Serve calls keep with a context that is cancelled when process h.PID exits. keep must acquire the resource,
+// write the command's output to output, and then call onAcquired. From then on signals do not cancel the
+// context, because the script may receive the same signal and needs the resource during its cleanup. See also
+// [UntilKilled].
 func (h HolderProcess) Serve(line context.Context, keep func(ctx context.Context, answer io.Writer, held func()) error) error {
 	if err := json.NewDecoder(h.In).Decode(h.Secrets); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"github.com/zooctl/zooctl/ops/reexec"
 )
 
-// unitStopDelay is the time allowed for a sender such as systemd to signal all processes of a unit.
+// unitStopDelay is how long systemd may take to signal all the processes of a unit that it stops.
 const unitStopDelay = 200 * time.Millisecond
 
 // UntilKilled returns a context that is cancelled when a signal is sent to this background process alone.
@@ -42,8 +42,9 @@ func UntilKilled(parent context.Context) (ctx context.Context, stop func()) {
 	}
 }
 
-// startSentinel returns a signal sentinel, or nil if none can be started. It has a holder's environment and
-// its own Unix session, so that an outer zooctl does not count it as part of its job.
+// startSentinel starts a signal sentinel, or returns nil if that fails. The sentinel has the environment of a
+// holder (see [HolderRole]) and its own Unix session, so that an ancestor zooctl does not count it as part of
+// its job.
 func startSentinel() *sentinel.Sentinel {
 	holder, err := reexec.Command(HolderRole, programName, os.Environ())
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// Line is a task: a command line that runs in the background of zooctl's shell.
+// Line is a background task: a command line that runs in the background of zooctl's interactive shell.
 type Line struct {
 	Number int    `json:"number"`
 	Line   string `json:"line"`

@@ -66,7 +66,8 @@ func (d *OfflineExit) needsSession() bool {
 	return d.jobs > 0 || (d.outage != nil && !isClosed(d.outage))
 }
 
-// JobStarts counts a running job. Use it as the OnStart callback of a runner.Command.
+// OnJobStart records that a job is running, and returns the function to call when the job exits. It is meant
+// as the OnStart callback of a runner.Command.
 func (d *OfflineExit) JobStarts() (onEnd func(interrupted bool, err error)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

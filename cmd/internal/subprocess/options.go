@@ -10,15 +10,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Options are the settings of a job that runs under a lease, except for the grace period.
+// Options holds the command-line settings for supervising a job, such as the command of 'lock run'. The grace
+// period is configured separately.
 type Options struct {
 	OnSuspend runner.OnSuspend
 	Survivors runner.Survivors
-	NoGuard   bool
+	NoGuard   bool // run the job without a watchdog process
 	Status    StatusFile
 }
 
-// Apply sets the options in a command.
+// Apply copies the options to run.
 func (o *Options) Apply(run *runner.Command) {
 	run.OnSuspend, run.Survivors, run.NoGuard = o.OnSuspend, o.Survivors, o.NoGuard
 	if o.Status.file != nil {
@@ -64,7 +65,7 @@ func (s *StatusFile) String() string {
 // Type returns the type name shown in help.
 func (s *StatusFile) Type() string { return "fd" }
 
-// Write writes an event as a line of JSON, if there is a file.
+// Write writes an event as a line of JSON. It does nothing if --status-fd is not set.
 func (s *StatusFile) Write(e runner.Event) {
 	if line, err := json.Marshal(e); err == nil && s.file != nil {
 		_, _ = s.file.Write(append(line, '\n')) // the reader may have closed it

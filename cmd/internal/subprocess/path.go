@@ -16,8 +16,9 @@ import (
 
 const programName = "zooctl"
 
-// WithZooctlOnPath returns an environment in which a job finds zooctl, also under cron or after 'go run'.
-// Any zooctl on the PATH comes first. nil stands for the environment of this process.
+// WithZooctlOnPath returns env with PATH extended, if necessary, so that a job can run zooctl even under cron
+// or 'go run'. A zooctl that is already on the PATH takes precedence. A nil env means the environment of this
+// process.
 func WithZooctlOnPath(env []string) []string {
 	dir := extraPathDir()
 	if dir == "" {
@@ -27,7 +28,7 @@ func WithZooctlOnPath(env []string) []string {
 	i := slices.IndexFunc(env, isPath)
 	switch {
 	case i < 0:
-		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir) // a shell's default
+		return append(env, "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:"+dir) // the PATH that shells use if the variable is unset
 	case env[i] == "PATH=":
 		env[i] += dir
 	default:
@@ -36,7 +37,7 @@ func WithZooctlOnPath(env []string) []string {
 	return env
 }
 
-// isPath reports whether an entry of the environment sets PATH, which Windows spells in any case.
+// isPathVariable reports whether a NAME=VALUE entry sets PATH. On Windows the name is case-insensitive.
 func isPath(entry string) bool {
 	name, _, _ := strings.Cut(entry, "=")
 	return name == "PATH" || (runtime.GOOS == "windows" && strings.EqualFold(name, "PATH"))
@@ -54,9 +55,9 @@ var extraPathDir = sync.OnceValue(func() string {
 	return dirWithZooctl(program, userdir.State(os.Getenv))
 })
 
-// dirWithZooctl returns a directory in which program is available as "zooctl", or "". It prefers the
-// program's own directory, unless that is world-writable. Otherwise it creates a directory with a symlink
-// below state.
+// dirWithZooctl returns a directory in which program is available as "zooctl", or "" on failure. It prefers
+// the program's own directory, unless that is world-writable. Otherwise it creates a symlink in a
+// subdirectory of the user's state directory.
 func dirWithZooctl(program, state string) string {
 	dir := filepath.Dir(program)
 	if runtime.GOOS == "windows" { // Windows has no permission bits, and symlinks need a privilege
@@ -74,7 +75,7 @@ func dirWithZooctl(program, state string) string {
 		return ""
 	}
 	link := filepath.Join(dir, programName)
-	_ = os.Symlink(program, link) // it may exist
+	_ = os.Symlink(program, link) // the link may already exist; it is verified below
 	if target, err := os.Readlink(link); err != nil || target != program {
 		return ""
 	}

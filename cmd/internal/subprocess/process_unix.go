@@ -20,7 +20,7 @@ func signalOwnGroup(s syscall.Signal) {
 	sentinel.RelayKey(s)
 }
 
-// inNewSession starts a process in a new Unix session, so that it survives a hangup of the terminal.
+// setNewSession makes the command start in a new Unix session, so that it survives a terminal hangup.
 func inNewSession(run *exec.Cmd) { run.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
 
 // wasInherited reports whether file descriptor n was open at the start. Descriptors that this program opens,
@@ -36,14 +36,14 @@ func Detach() {
 	_ = os.Chdir("/") // best effort
 	last := 255       // the highest descriptor that shells use, in case /dev/fd lists none
 	if dir, err := os.Open("/dev/fd"); err == nil {
-		names, _ := dir.Readdirnames(-1) // on macOS, os.ReadDir ends at the first kqueue, which has no stat
+		names, _ := dir.Readdirnames(-1) // not os.ReadDir, which on macOS stops at the first kqueue descriptor because stat fails on it
 		_ = dir.Close()
 		for _, name := range names {
 			n, _ := strconv.Atoi(name)
 			last = max(last, n)
 		}
 	}
-	syscall.ForkLock.Lock() // on macOS a new socket becomes close-on-exec in a second step, under this lock
+	syscall.ForkLock.Lock() // on macOS, a new socket looks inherited until Go sets close-on-exec under this lock
 	defer syscall.ForkLock.Unlock()
 	for n := 3; n <= last; n++ {
 		if wasInherited(n) {

@@ -20,7 +20,8 @@ func LeaseLostError(op, path string, o runner.Outcome) error {
 	return &failure.Failure{Op: op, Path: path, Err: &lossError{why}, Hint: hint}
 }
 
-// lossError hides its cause, so that the exit code is always 79.
+// lockLostError reports a lost lock. It deliberately has no Unwrap method, so that the exit code is 79 (lock
+// lost) whatever the cause.
 type lossError struct{ why error }
 
 func (l *lossError) Error() string        { return "lost while running: " + l.why.Error() }

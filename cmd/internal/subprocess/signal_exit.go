@@ -46,7 +46,8 @@ func (d SignalExit) Raise() {
 	ownprocess.Raise(d.Signal)
 }
 
-// Kill kills this program at once. Its watchdogs terminate its jobs and close its sessions.
+// KillSelf kills this process immediately. Its watchdog processes then terminate its jobs and close its
+// sessions.
 func Kill() {
 	if self, err := os.FindProcess(os.Getpid()); err == nil {
 		_ = self.Kill() // a container's PID 1 cannot kill itself, and exits normally instead

@@ -42,16 +42,17 @@ func terminationSignals() []os.Signal {
 	return signals
 }
 
-// Signals decides which part of this program handles signals. Background tasks in zooctl's shell use a nil
-// *Signals and receive no signals.
+// Signals handles this process's termination signals. Normally a signal cancels the current command, but
+// handling can be suspended while a child process or the shell's line editor is responsible for signals.
+// Background tasks in zooctl's shell use a nil *Signals and receive no signals.
 type Signals struct {
-	Suspended *atomic.Int32 // while above 0, a child or the line editor handles signals
+	Suspended *atomic.Int32 // number of active Suspend calls
 	Last      *atomic.Int32 // the last signal received while suspended
 
 	suspensions chan chan struct{} // asks the listener to handle pending signals and then suspend
-	stopped     chan struct{}      // closed when the listener has ended
-	reloads     atomic.Int32       // while above 0, SIGHUP is a reload
-	shellEnds   atomic.Bool        // SIGTERM or SIGHUP came while only the line editor handled signals
+	stopped     chan struct{}      // closed when the goroutine started by Listen has exited
+	reloads     atomic.Int32       // number of active OutlastReloads calls
+	shellEnds   atomic.Bool        // SIGTERM or SIGHUP arrived while only the interactive shell had suspended handling
 	hadTerminal atomic.Bool        // there was a controlling terminal when OutlastReloads was called
 }
 
@@ -84,7 +85,7 @@ func (s *Signals) Listen(parent context.Context) (ctx context.Context, stop func
 		}
 	}
 	s.suspensions, s.stopped = make(chan chan struct{}), make(chan struct{})
-	go func() { // ends when stop closes received
+	go func() { // exits when stop closes the received channel
 		defer close(s.stopped)
 		for {
 			select {
@@ -129,11 +130,12 @@ func (s *Signals) Suspend() (restore func()) {
 // AreLeftToChild reports whether the interactive shell can leave a signal to the running child process. It
 // cannot if the signal arrived just before the child started, because the child never received it.
 func (s *Signals) AreLeftToChild() bool {
-	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // the shell itself accounts for 1
+	return s != nil && s.Suspended.Load() > 1 && !s.shellEnds.Load() // one suspension is the shell's own, so a second belongs to a child
 }
 
-// OutlastReloads keeps SIGHUP from cancelling the command until restore is called. A running child still
-// receives the signal. A real terminal hangup still cancels the command, which must not outlive its owner.
+// OutlastReloads treats SIGHUP as a request to reload configuration until restore is called. The signal then
+// does not cancel the command, but a running child still receives it. A SIGHUP caused by a real terminal
+// hangup still cancels the command.
 func (s *Signals) OutlastReloads() (restore func()) {
 	if s == nil {
 		return func() {}
@@ -156,8 +158,9 @@ func hasTerminal() bool {
 	return err == nil
 }
 
-// TwoSteps implements graceful worker shutdown. The first signal cancels begin, so that no new work starts.
-// A later signal cancels ctx. stop restores the normal handling.
+// TwoSteps implements a worker's two-step shutdown. The first signal cancels acceptCtx, so that no new work
+// starts. A later signal cancels ctx, which aborts the work in progress. stop restores normal signal
+// handling.
 func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx, begin context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	begin, stopNewWork := context.WithCancel(ctx)
@@ -167,7 +170,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 	}
 	restore := s.Suspend()
 	done := make(chan struct{})
-	go func() { // ends when stop closes received
+	go func() { // exits when stop closes the received channel
 		defer close(done)
 		var same <-chan time.Time // until it fires, further signals count as duplicates of the first
 		for asked := false; ; {

@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// Write replaces a file by one that holds data, as [Replace] does.
+// Write atomically replaces the named file's content with data. See [Replace].
 func Write(name string, data []byte) error { return Replace(name, writing(data)) }
 
 // WriteNoFollow is like [Write], but replaces a symbolic link instead of its target. It is for files that
@@ -25,8 +25,8 @@ func writing(data []byte) func(*os.File) error {
 	}
 }
 
-// Replace replaces a file by the output of write, and syncs it. If write fails, the old file stays.
-// If name is a symbolic link to a file, the link stays and its target is replaced.
+// Replace calls write to fill a temporary file, syncs that file, and renames it to name. If write fails, the
+// old file is unchanged. If name is a symbolic link to a file, the link's target is replaced.
 func Replace(name string, write func(*os.File) error) error {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		name = target
@@ -50,8 +50,9 @@ func replace(name string, write func(*os.File) error) error {
 	return err
 }
 
-// ReplaceOwned is [Replace] for a server's data, which has only one writer. The temporary file is
-// always name.tmp, so crashes do not pile up files. A directory that cannot be synced is an error.
+// ReplaceSingleWriter is like [Replace] for a file that has only one writer, such as a server's data. The
+// temporary file is always name.tmp, so repeated crashes leave at most one such file. Unlike Replace, it does
+// not follow a symbolic link at name, and it fails if the directory cannot be synced.
 func ReplaceOwned(name string, write func(*os.File) error) error {
 	f, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
@@ -105,7 +106,7 @@ func WriteUnsyncedAs(root *os.Root, name, temp string, data []byte, mode fs.File
 // SyncDir flushes a directory's entries to disk.
 func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
-		return nil // Windows cannot sync a directory, and stores names with the file
+		return nil // Windows cannot sync a directory
 	}
 	d, err := os.Open(dir)
 	if err != nil {

@@ -19,7 +19,8 @@ func Rename(from, to string) error {
 // RetryIfInUse calls change, which opens, renames or deletes files. On Windows that can fail while another
 // process has a file open, so it is retried for up to inUseTimeout.
 func RetryIfInUse(change func() error) error {
-	// A deleted file stays in its directory until the last program has closed it.
+	// Windows error codes. dirNotEmpty can be temporary, because a deleted file stays in its directory until
+	// the last process has closed it.
 	const accessDenied, sharingViolation, dirNotEmpty syscall.Errno = 5, 32, 145
 	for began, pause := time.Now(), time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		err := change()

@@ -25,10 +25,10 @@ func (r reader) Read(b []byte) (int, error) {
 	if f, ok := r.from.(*os.File); ok {
 		return readFile(r.ctx, f, b)
 	}
-	return r.from.Read(b) // text in memory, or a reader with its own context
+	return r.from.Read(b) // other readers are assumed not to block, or to handle cancellation themselves
 }
 
-// maxLine exceeds the line length limit of any terminal.
+// maxLineLen is the length in bytes of the longest line accepted. It is far above any terminal's limit.
 const maxLine = 4 << 20
 
 // Line reads one line without reading ahead, and strips the line ending. It returns io.EOF only if no bytes

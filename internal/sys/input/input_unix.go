@@ -26,7 +26,7 @@ func readFile(ctx context.Context, f *os.File, b []byte) (int, error) {
 	return f.Read(b)
 }
 
-// awaitInput waits until a read of fd would not block, or until ctx ends.
+// awaitInput waits until a read of fd would not block, or until ctx is cancelled.
 func awaitInput(ctx context.Context, fd int) error {
 	fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}
 	if n, err := pollInput(fds, 0); err == nil && n > 0 {

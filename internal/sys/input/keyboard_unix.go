@@ -19,7 +19,8 @@ type Keyboard struct {
 	wakeFD       int      // wakeR's descriptor
 }
 
-// OpenKeyboard fails unless f is a terminal. It changes no setting yet.
+// OpenKeyboard returns a Keyboard for f, which must be a terminal. It does not change the terminal's
+// settings.
 func OpenKeyboard(f *os.File) (*Keyboard, error) {
 	fd := int(f.Fd())
 	original, err := unix.IoctlGetTermios(fd, GetTermios)
@@ -31,7 +32,7 @@ func OpenKeyboard(f *os.File) (*Keyboard, error) {
 		return nil, err
 	}
 	k := &Keyboard{fd: fd, original: *original, wakeR: r, wakeW: w, wakeFD: int(r.Fd())}
-	_ = unix.SetNonblock(k.wakeFD, true) // Fd has made it blocking
+	_ = unix.SetNonblock(k.wakeFD, true) // calling r.Fd put the descriptor in blocking mode
 	return k, nil
 }
 
@@ -44,13 +45,13 @@ func (k *Keyboard) Raw() {
 	_ = unix.IoctlSetTermios(k.fd, SetTermios, &raw) // fails if the terminal is closed, which Read notices
 }
 
-// Restore restores the original settings. Text that was typed ahead stays.
+// Restore restores the original terminal settings without discarding unread input.
 func (k *Keyboard) Restore() {
 	original := k.original
 	_ = unix.IoctlSetTermios(k.fd, SetTermios, &original) // fails if the terminal is closed
 }
 
-// Size returns the size of the window, or zeros.
+// Size returns the size of the terminal window, or zeros if it is unknown.
 func (k *Keyboard) Size() (columns, rows int) {
 	size, err := unix.IoctlGetWinsize(k.fd, unix.TIOCGWINSZ)
 	if err != nil {
@@ -73,7 +74,7 @@ func (k *Keyboard) Read(b []byte, timeout time.Duration) (n int, woken bool, err
 		return 0, false, io.EOF
 	}
 	if woken = fds[1].Revents != 0; woken {
-		_, _ = unix.Read(k.wakeFD, b) // discards the bytes
+		_, _ = unix.Read(k.wakeFD, b) // drain the self-pipe
 	}
 	if fds[0].Revents == 0 {
 		return 0, woken, nil

@@ -20,10 +20,10 @@ type Keyboard struct {
 	half     rune // the pending first half of a UTF-16 surrogate pair
 
 	mu   sync.Mutex
-	wake windows.Handle // an event; 0 after Close
+	wake windows.Handle // event object that interrupts Read; 0 after Close
 }
 
-// OpenKeyboard fails unless f is a console. It changes no setting yet.
+// OpenKeyboard returns a Keyboard for f, which must be a console. It does not change the console's settings.
 func OpenKeyboard(f *os.File) (k *Keyboard, err error) {
 	k = &Keyboard{console: windows.Handle(f.Fd())}
 	if err := windows.GetConsoleMode(k.console, &k.original); err != nil {
@@ -43,10 +43,10 @@ func (k *Keyboard) Raw() {
 	}
 }
 
-// Restore restores the original settings. Text that was typed ahead stays.
+// Restore restores the original console settings without discarding unread input.
 func (k *Keyboard) Restore() { _ = windows.SetConsoleMode(k.console, k.original) }
 
-// Size returns the size of the window, or zeros.
+// Size returns the size of the console window, or zeros if it is unknown.
 func (k *Keyboard) Size() (columns, rows int) {
 	var info windows.ConsoleScreenBufferInfo
 	if windows.GetConsoleScreenBufferInfo(windows.Stdout, &info) != nil {
@@ -117,7 +117,7 @@ func (k *Keyboard) add(e event) {
 		k.half = r
 	case utf16.IsSurrogate(r):
 		text, k.half = utf8.AppendRune(nil, utf16.DecodeRune(k.half, r)), 0
-	case e.modifiers&alt != 0 && e.modifiers&ctrl == 0 && !composed: // with Ctrl it is AltGr
+	case e.modifiers&alt != 0 && e.modifiers&ctrl == 0 && !composed: // Alt+key; Windows reports AltGr as Ctrl+Alt, which gets no escape prefix
 		text = utf8.AppendRune([]byte("\x1b"), r)
 	default:
 		text = utf8.AppendRune(nil, r)

@@ -21,7 +21,7 @@ func Open(ctx context.Context, name string) (*os.File, error) {
 		select {
 		case opened <- struct{}{}:
 		case <-ctx.Done():
-			_ = pipe.Close() // nothing was read
+			_ = pipe.Close() // Open has returned without the file
 		}
 	}()
 	select {

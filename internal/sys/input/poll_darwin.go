@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// selectLimit is the first descriptor that select(2) cannot take.
+// selectLimit is FD_SETSIZE: select(2) supports only descriptors below this number.
 const selectLimit = 1024
 
 // pollInput waits until one of fds is readable, indefinitely if milliseconds is negative. It prefers

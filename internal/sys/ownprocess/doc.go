@@ -6,5 +6,6 @@
 // [ReserveThreads] starts threads in advance. Threads count against the process limit, and a Go program
 // crashes if it cannot start one.
 //
-// The watchdog imports this package, so it must not import fmt.
+// This package must not import fmt, which would delay the early initialization of
+// recipes/runner/internal/watchdog.
 package ownprocess

@@ -17,12 +17,12 @@ func Raise(s syscall.Signal) {
 	defer runtime.UnlockOSThread()
 	var defaultAction, goAction sigaction
 	if setAction(s, &defaultAction, &goAction) {
-		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s) // takes effect before it returns
+		_ = syscall.Tgkill(syscall.Getpid(), syscall.Gettid(), s) // a signal to the calling thread is delivered before Tgkill returns
 		setAction(s, &goAction, nil)
 	}
 }
 
-// IsIgnored reports whether the kernel drops s for this program.
+// IsIgnored reports whether the action for s is SIG_IGN in this process.
 func IsIgnored(s syscall.Signal) bool {
 	const ignore = 1
 	var present sigaction

@@ -7,11 +7,12 @@ import (
 
 var reserved sync.Once
 
-// ReserveThreads starts spare threads for system calls that are delayed on a busy machine. Go keeps idle
-// threads, so only the first call has an effect. Call it after signal.Notify, which occupies threads itself.
+// ReserveThreads starts spare threads, so that the Go runtime need not start one later, when a system call
+// blocks and the process limit may have been reached. Only the first call has an effect; Go keeps idle
+// threads. Call it after signal.Notify, which occupies threads itself.
 func ReserveThreads() { reserved.Do(func() { startThreads(3) }) }
 
-// startThreads starts threads until n goroutines can wait in system calls while another runs.
+// startThreads makes the runtime create threads by locking n goroutines to separate threads at the same time.
 func startThreads(n int) {
 	var locked, done sync.WaitGroup
 	locked.Add(n)

@@ -35,7 +35,7 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 	for pause := 20 * time.Microsecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		unread, gone := false, false
 		withDescriptor(f, func(fd uintptr) {
-			gone = readerIsGone(fd) // first, since the reader may read and close between the two calls
+			gone = readerIsGone(fd) // checked first; otherwise a reader that drains and closes the pipe between the checks would appear to have lost data
 			unread = hasUnread(fd)
 		})
 		switch {
@@ -49,10 +49,10 @@ func AwaitDrained(ctx context.Context, out io.Writer) error {
 	}
 }
 
-// withDescriptor calls use if out is an open file.
+// withDescriptor calls use with out's file descriptor. It does nothing unless out is an open *os.File.
 func withDescriptor(out io.Writer, use func(fd uintptr)) {
 	if file, ok := out.(*os.File); ok {
-		if raw, err := file.SyscallConn(); err == nil { // Fd would make the file block
+		if raw, err := file.SyscallConn(); err == nil { // file.Fd would put the descriptor in blocking mode
 			_ = raw.Control(use) // fails if the file is closed
 		}
 	}

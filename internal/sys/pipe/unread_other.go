@@ -2,5 +2,5 @@
 
 package pipe
 
-// hasUnread returns false: this system cannot tell.
+// hasUnread always returns false, because detecting unread bytes in a pipe is not supported on this system.
 func hasUnread(uintptr) bool { return false }

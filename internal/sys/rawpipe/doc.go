@@ -1,3 +1,3 @@
-// Package rawpipe creates blocking pipes that Go does not poll. The watchdog uses it, so it imports only
-// package syscall.
+// Package rawpipe creates blocking pipes that are not registered with Go's poller. It imports only package
+// syscall, so that it does not delay the early initialization of recipes/runner/internal/watchdog.
 package rawpipe

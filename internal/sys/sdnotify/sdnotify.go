@@ -26,10 +26,10 @@ const (
 
 var (
 	readyStatus               atomic.Pointer[string] // nil until the service is ready
-	extensions, watchdogPings sync.Once              // start goroutines that last as long as the program
+	extensions, watchdogPings sync.Once              // each starts its background goroutine at most once
 )
 
-// Ready reports that the service has started, and what it does now.
+// Ready reports that the service has started, and sets the status text that systemctl shows.
 func Ready(status string) {
 	readyStatus.Store(&status)
 	send("READY=1", statusLine(status))
@@ -115,7 +115,7 @@ func send(lines ...string) bool {
 	if conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket, Net: "unixgram"}); err == nil {
 		_ = conn.SetDeadline(time.Now().Add(writeTimeout))
 		_, _ = conn.Write([]byte(strings.Join(lines, "\n") + "\n"))
-		_ = conn.Close() // the datagram is sent
+		_ = conn.Close() // the datagram needs no flushing
 	}
 	return true
 }

@@ -1,11 +1,13 @@
 // Package sentinel starts signal sentinels: idle child processes that reveal which signals other processes
 // receive, even if those processes catch the signals.
 //
-// A terminal signals a whole process group, so a sentinel in that group sees Ctrl-C, Ctrl-Z and requests for
-// the terminal. A sentinel in its own Unix session sees only signals that are sent to every process, as when
-// systemd stops a unit. A signal stops or terminates the sentinel, and its parent reads the wait status.
+// A terminal signals a whole process group, so a sentinel in that group sees Ctrl-C and Ctrl-Z, and the
+// SIGTTIN or SIGTTOU caused by background access to the terminal. A sentinel in its own Unix session sees
+// only signals that are sent to every process, as when systemd stops a unit. A signal stops or terminates the
+// sentinel, and its parent reads the wait status.
 //
-// The watchdog imports this package, so it must not import unicode, strings, bytes, fmt or reflect.
+// This package must not import unicode, strings, bytes, fmt or reflect, which would delay the early
+// initialization of recipes/runner/internal/watchdog.
 package sentinel
 
 // OwnSession is the value of [Options].Group that puts a sentinel in a new Unix session.

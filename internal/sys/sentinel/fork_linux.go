@@ -9,7 +9,8 @@ import (
 // canFork reports whether the raw system calls in this file support the architecture.
 const canFork = runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64"
 
-// dismissal tells a fork to exit. It is a real-time signal, so pending standard signals are delivered first.
+// dismissSignal asks a forked sentinel to exit. It is a real-time signal, so pending standard signals are
+// delivered first.
 const dismissal = syscall.Signal(40)
 
 const (
@@ -17,9 +18,9 @@ const (
 	maskSize = 8
 )
 
-// fork holds the system call arguments of a forked sentinel. A shell cannot see who sent a signal, and
-// neither can package os/signal, so the fork calls sigtimedwait itself. It lacks Go's other threads and must
-// not allocate, grow its stack or otherwise enter the runtime.
+// forkArgs holds the preallocated system call arguments of a sentinel that is forked without exec. Neither a
+// shell nor package os/signal can see who sent a signal, so the forked child calls sigtimedwait itself. The
+// child lacks Go's other threads and must not allocate, grow its stack or otherwise enter the runtime.
 type fork struct {
 	parent uintptr
 	name   [16]byte
@@ -54,7 +55,7 @@ func startFork(o Options) (*Sentinel, error) {
 	s := &Sentinel{PID: int(pid), input: -1}
 	if err := syscall.Setpgid(s.PID, o.Group); err != nil {
 		_ = syscall.Kill(s.PID, syscall.SIGKILL) // signalling our own child cannot fail
-		_, _ = syscall.Wait4(s.PID, nil, 0, nil) // Go's signal handlers restart the call
+		_, _ = syscall.Wait4(s.PID, nil, 0, nil) // no EINTR, because Go's signal handlers use SA_RESTART
 		return nil, err
 	}
 	return s, nil

@@ -16,7 +16,7 @@ const script = `trap 'exit 131' QUIT; TMOUT=; read witness` // not advice: a she
 // Sentinel is a running signal sentinel. It exits with its parent.
 type Sentinel struct {
 	PID       int
-	input     int // the write end of the shell's stdin, or -1 for a fork
+	input     int // the write end of a shell sentinel's stdin, or -1 for a forked sentinel
 	dismissed bool
 }
 
@@ -48,8 +48,8 @@ func Start(o Options) (s *Sentinel, err error) {
 	return s, err
 }
 
-// startShell runs a shell rather than this program, so that 'kill $(pidof zooctl)' is not mistaken for a
-// signal to every process.
+// startShell starts a sentinel that runs /bin/sh. If it ran zooctl instead, 'kill $(pidof zooctl)' would
+// reach it and be mistaken for a signal to every process.
 func startShell(o Options) (*Sentinel, error) {
 	ends, err := rawpipe.New()
 	if err != nil {
@@ -74,13 +74,14 @@ func startShell(o Options) (*Sentinel, error) {
 // ChecksSender reports whether the sentinel can tell a keyboard signal from one sent with kill.
 func (s *Sentinel) ChecksSender() bool { return s != nil && s.input < 0 }
 
-// relayMarker precedes a keyboard signal that is passed on with kill. Programs ignore it by default.
+// relayMarker is sent just before a relayed keyboard signal, so that a forked sentinel can distinguish that
+// signal from an ordinary kill. Other programs ignore SIGURG by default.
 const relayMarker = syscall.SIGURG
 
-// RelayKey sends a keyboard signal to the caller's process group. A sentinel in that group, which belongs to
-// an outer zooctl, treats it as typed.
+// RelayKeyboardSignal sends SIGINT or SIGQUIT to the caller's process group. If an ancestor zooctl has a
+// sentinel in that group, the sentinel treats the signal as coming from the keyboard.
 func RelayKey(key syscall.Signal) {
-	_ = syscall.Kill(0, relayMarker) // the group exists
+	_ = syscall.Kill(0, relayMarker) // signalling our own process group cannot fail
 	_ = syscall.Kill(0, key)
 }
 

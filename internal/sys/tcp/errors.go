@@ -26,17 +26,17 @@ func NormalizeErrno(errno syscall.Errno) error {
 	return errno
 }
 
-// IsRefused reports whether err says that nothing listens at the address.
+// IsRefused reports whether err is a "connection refused" error.
 func IsRefused(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnRefused)
 }
 
-// IsReset reports whether err says that the peer has closed the connection abruptly.
+// IsReset reports whether err means that the peer closed the connection abruptly.
 func IsReset(err error) bool {
 	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, wsaConnReset) || errors.Is(err, wsaConnAborted)
 }
 
-// IsAddrInUse reports whether err says that another socket has the port.
+// IsAddrInUse reports whether err is an "address already in use" error.
 func IsAddrInUse(err error) bool {
 	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaAddrInUse)
 }

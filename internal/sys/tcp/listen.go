@@ -22,10 +22,11 @@ func Listen(ctx context.Context, network, address string) (net.Listener, error) 
 	return new(net.ListenConfig).Listen(ctx, network, address)
 }
 
-// probeTimeout is ample for a connection to this machine.
+// probeTimeout is the dial timeout for checking whether a local port is in use.
 const probeTimeout = time.Second
 
-// acceptsConnections reports whether a connection to address, or for a wildcard to the loopback address, succeeds.
+// acceptsConnections reports whether a server on this machine accepts connections at address. A wildcard
+// address is probed through 127.0.0.1.
 func acceptsConnections(ctx context.Context, network, address string) bool {
 	at, err := net.ResolveTCPAddr(network, address)
 	if err != nil || at.Port == 0 {

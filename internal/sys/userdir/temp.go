@@ -19,7 +19,7 @@ func CreateTemp(pattern string) (*os.File, error) {
 			continue
 		}
 		if dir == state {
-			_ = os.MkdirAll(dir, 0o700) // the next call reports a failure
+			_ = os.MkdirAll(dir, 0o700) // if this fails, so does createIn
 		}
 		f, err := createIn(dir, pattern)
 		if err == nil {

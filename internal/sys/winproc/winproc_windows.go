@@ -47,7 +47,7 @@ func (j Job) Add(pid int) error {
 	})
 }
 
-// IsEmpty reports whether all processes of the job have ended.
+// IsEmpty reports whether all processes of the job have exited.
 func (j Job) IsEmpty() bool {
 	var counts struct { // JOBOBJECT_BASIC_ACCOUNTING_INFORMATION
 		_               [4]int64
@@ -58,16 +58,17 @@ func (j Job) IsEmpty() bool {
 	return err != nil || counts.active == 0
 }
 
-// Kill ends the processes of the job with an exit code. It does not wait.
+// Kill terminates the job's processes with the given exit code. It does not wait for them.
 func (j Job) Kill(code int) { _ = windows.TerminateJobObject(windows.Handle(j), uint32(code)) }
 
 // DisableKillOnClose lets the processes keep running after the job is closed.
 func (j Job) DisableKillOnClose() { _ = j.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) }
 
-// Close kills the processes that are left.
+// Close releases the job object. That kills any remaining processes, unless DisableKillOnClose was called.
 func (j Job) Close() { _ = windows.CloseHandle(windows.Handle(j)) }
 
-// Microsoft does not document these two, and offers nothing else that stops all threads at once.
+// NtSuspendProcess and NtResumeProcess are undocumented, but no documented function suspends all threads of a
+// process at once.
 var (
 	ntdll          = windows.NewLazySystemDLL("ntdll.dll")
 	suspendProcess = ntdll.NewProc("NtSuspendProcess")

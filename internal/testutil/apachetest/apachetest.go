@@ -62,10 +62,10 @@ func New(dir, jars string, n int) (servers []*Server, err error) {
 	return servers, nil
 }
 
-// Data returns the dataDir.
+// DataDir returns the path of the server's dataDir.
 func (s *Server) Data() string { return filepath.Join(s.Dir, "data") }
 
-// Log returns what the server has printed.
+// Log returns the server's combined stdout and stderr.
 func (s *Server) Log() string {
 	text, _ := os.ReadFile(filepath.Join(s.Dir, "server.log")) // it may not have started
 	return string(text)
@@ -101,7 +101,7 @@ func (s *Server) Start() error {
 	}
 	ended := make(chan struct{})
 	s.cmd, s.ended = cmd, ended
-	go func() { // ends with the server
+	go func() { // exits when the server does
 		_ = cmd.Wait()
 		close(ended)
 	}()
@@ -136,7 +136,7 @@ func (s *Server) srvr() string {
 	return string(answer)
 }
 
-// Kill ends the server with SIGKILL, if it runs.
+// Kill kills the server, if it was started, and waits for it to exit.
 func (s *Server) Kill() {
 	if s.cmd != nil {
 		_ = s.cmd.Process.Kill() // it may have exited

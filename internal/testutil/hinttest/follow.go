@@ -54,7 +54,7 @@ func find(hint hints.Hint, command int, output string) (Step, error) {
 	}
 	marks := []string{"'"}
 	if strings.Count(string(hint), "`") == 2 && strings.HasPrefix(string(hint), "`") && strings.HasSuffix(string(hint), "`") {
-		marks = append(marks, "") // as hints.Hint.Line shows it
+		marks = append(marks, "") // hints.Hint.Line prints a lone command without quotes
 	}
 	for _, mark := range marks {
 		printed := hintRegexp(hint, command, mark)

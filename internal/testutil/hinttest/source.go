@@ -28,7 +28,7 @@ var declared = sync.OnceValues(func() (map[string]hints.Hint, error) {
 	return declaredBelow(root)
 })
 
-// startDir is read before any test can change it.
+// startDir is the working directory at startup, before any test can change it.
 var startDir, _ = os.Getwd() // moduleRoot reports a failure
 
 func moduleRoot() (string, error) {
@@ -59,7 +59,7 @@ func declaredBelow(root string) (map[string]hints.Hint, error) {
 	return byName, errors.Join(err, failed)
 }
 
-// hintConstant reads NAME hints.Hint = "TEXT".
+// parseHintConstant returns the name and text of a declaration of the form NAME hints.Hint = "TEXT".
 func hintConstant(n ast.Node) (name, text string, ok bool) {
 	spec, ok := n.(*ast.ValueSpec)
 	if !ok || len(spec.Values) != 1 || !isSelector(spec.Type, "hints", "Hint") {
@@ -101,7 +101,7 @@ func isProduct(path string) bool {
 	return !isTest(path) && !strings.HasSuffix(dir, "test") && !strings.HasPrefix(path, "scripts/") && dir != "internal/testutil/testkind"
 }
 
-// eachFile parses the Go files below root that are wanted and contain a text.
+// forEachGoFile parses each Go file below root that satisfies wanted and contains text, and passes it to use.
 func eachFile(root string, wanted func(path string) bool, text string, use func(sourceFile)) error {
 	files := os.DirFS(root)
 	return fs.WalkDir(files, ".", func(path string, entry fs.DirEntry, err error) error {

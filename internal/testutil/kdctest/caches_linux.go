@@ -25,7 +25,7 @@ func Keyring(t testing.TB) string {
 	name := "zooctl-test-" + rand.Text()
 	t.Cleanup(func() {
 		if id, err := unix.KeyctlSearch(unix.KEY_SPEC_USER_KEYRING, "keyring", "_krb_"+name, 0); err == nil {
-			_, _ = unix.KeyctlInt(unix.KEYCTL_UNLINK, id, unix.KEY_SPEC_USER_KEYRING, 0, 0) // it expires with its tickets
+			_, _ = unix.KeyctlInt(unix.KEYCTL_UNLINK, id, unix.KEY_SPEC_USER_KEYRING, 0, 0) // best effort: the keyring expires with its tickets anyway
 		}
 	})
 	return "KEYRING:user:" + name

@@ -30,13 +30,14 @@ type Realm struct {
 	ended    chan struct{}
 }
 
-// Start starts the realm ZOO.TEST. Without MIT's programs the test is skipped, but fails in CI.
+// Start starts the realm ZOO.TEST. If MIT Kerberos is not installed, the test is skipped locally and fails in
+// CI.
 func Start(t testing.TB) *Realm {
 	t.Helper()
 	return StartNamed(t, "ZOO.TEST")
 }
 
-// StartNamed starts a realm with another name.
+// StartNamed is like [Start], but uses the given realm name.
 func StartNamed(t testing.TB, name string) *Realm {
 	t.Helper()
 	dir := t.TempDir()
@@ -60,7 +61,8 @@ func (r *Realm) start() {
 	r.t.Fatalf("the KDC does not start:\n%s", r.Log())
 }
 
-// starting keeps two KDCs from choosing one free port, which they would share without an error.
+// startMu serializes KDC startup. Otherwise two KDCs could choose the same free port, and both would bind it
+// without an error.
 var starting sync.Mutex
 
 // configure writes the configuration, with a port that is free now.
@@ -98,14 +100,14 @@ func (r *Realm) configure() {
 %[4]s`, r.Name, r.Addr, r.dir, r.sections))
 }
 
-// listen starts the KDC, and reports whether it serves.
+// startKDC starts the KDC and waits until it is ready. It returns false if the KDC exits first.
 func (r *Realm) listen() bool {
 	kdc, ended := r.command("krb5kdc", "-n"), make(chan struct{})
 	if err := kdc.Start(); err != nil {
 		r.t.Fatal(err)
 	}
 	r.kdc, r.ended = kdc, ended
-	go func() { // ends with the KDC
+	go func() { // exits when the KDC does
 		_ = kdc.Wait()
 		close(ended)
 	}()
@@ -123,7 +125,7 @@ func (r *Realm) listen() bool {
 	return true
 }
 
-// Stop ends the KDC, so that it refuses connections.
+// Stop kills the KDC, so that connections to it are refused.
 func (r *Realm) Stop() {
 	_ = r.kdc.Process.Kill() // it may have exited
 	<-r.ended
@@ -131,13 +133,13 @@ func (r *Realm) Stop() {
 
 // Pause suspends the KDC, so that connections succeed but get no reply, until resume is called.
 func (r *Realm) Pause() (resume func()) {
-	_ = r.kdc.Process.Signal(syscall.SIGSTOP) // a KDC that has ended fails the test later
+	_ = r.kdc.Process.Signal(syscall.SIGSTOP) // if the KDC has exited, the test fails later
 	return func() { _ = r.kdc.Process.Signal(syscall.SIGCONT) }
 }
 
 // Log returns the KDC's log, which has a line for each request.
 func (r *Realm) Log() string {
-	text, _ := os.ReadFile(filepath.Join(r.dir, "kdc.log")) // it is missing before the start
+	text, _ := os.ReadFile(filepath.Join(r.dir, "kdc.log")) // the file does not exist until the KDC starts
 	return string(text)
 }
 
@@ -183,17 +185,17 @@ func (r *Realm) Kinit(cache, principal string) {
 	}
 }
 
-// Configure adds sections to the configuration of the KDC, and starts it again.
+// Configure appends sections to kdc.conf and restarts the KDC.
 func (r *Realm) Configure(sections string) {
 	r.t.Helper()
 	r.Stop()
 	r.sections += sections + "\n"
-	_ = os.Remove(filepath.Join(r.dir, "kdc.log")) // listen waits for a line in it
+	_ = os.Remove(filepath.Join(r.dir, "kdc.log")) // startKDC must not find the previous KDC's ready message
 	r.start()
 }
 
-// ServerFlags returns the flags with which the JVM of a ZooKeeper server accepts the realm's clients as
-// zookeeper/localhost.
+// ServerFlags returns the JVM flags that make a ZooKeeper server authenticate this realm's clients. The
+// server's principal is zookeeper/localhost.
 func (r *Realm) ServerFlags() []string {
 	r.t.Helper()
 	jaas := r.write("server.jaas", fmt.Sprintf(`Server {
@@ -228,7 +230,7 @@ func (r *Realm) run(program string, args ...string) {
 
 func (r *Realm) command(program string, args ...string) *exec.Cmd {
 	r.t.Helper()
-	path, err := exec.LookPath("/usr/sbin/" + program) // only root has it in the PATH
+	path, err := exec.LookPath("/usr/sbin/" + program) // /usr/sbin is often only in root's PATH
 	if err != nil {
 		path = testkind.Program(r.t, program)
 	}

@@ -31,8 +31,9 @@ func SkipIfShort(t testing.TB) {
 	}
 }
 
-// SlowOnApache marks a test that restarts or cuts off its servers again and again, which takes
-// minutes with JVMs. Call it in the Test function itself, where 'make apache-slow' looks for it.
+// SlowOnApache marks a test that repeatedly restarts or partitions its servers, which takes minutes with
+// Apache ZooKeeper. Call it in the Test function itself, because 'make apache-slow' finds these tests by
+// searching the source.
 func SlowOnApache(t testing.TB) {
 	t.Helper()
 	if onApache() && !required("restarts") {
@@ -40,7 +41,7 @@ func SlowOnApache(t testing.TB) {
 	}
 }
 
-// Embedded marks a test that is for the embedded servers only.
+// Embedded skips the test unless the run uses zooctl's embedded ZooKeeper servers.
 func Embedded(t testing.TB, why string) {
 	t.Helper()
 	if onApache() {
@@ -48,7 +49,7 @@ func Embedded(t testing.TB, why string) {
 	}
 }
 
-// Apache marks a test that is for Apache ZooKeeper only.
+// Apache skips the test unless the run uses Apache ZooKeeper servers.
 func Apache(t testing.TB, why string) {
 	t.Helper()
 	if !onApache() {
@@ -56,7 +57,7 @@ func Apache(t testing.TB, why string) {
 	}
 }
 
-// Linux marks a test of a feature that only Linux has.
+// Linux skips the test on other systems. feature names the Linux feature that the test needs.
 func Linux(t testing.TB, what string) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -64,7 +65,7 @@ func Linux(t testing.TB, what string) {
 	}
 }
 
-// Unix marks a test that needs a feature that Windows lacks, such as sh, signals, file modes or symbolic links.
+// Unix skips the test on Windows. feature names the Unix feature that the test needs, such as sh or signals.
 func Unix(t testing.TB, what string) {
 	t.Helper()
 	if runtime.GOOS == "windows" {
@@ -72,7 +73,7 @@ func Unix(t testing.TB, what string) {
 	}
 }
 
-// Tools marks a test that needs a tool from 'make tools', such as Java or kazoo.
+// Tools skips the test unless the run provides the tools that 'make tools' installs, such as Java and kazoo.
 func Tools(t testing.TB) {
 	t.Helper()
 	if !required("apache") {
@@ -80,8 +81,8 @@ func Tools(t testing.TB) {
 	}
 }
 
-// Program returns the path of a program that the test needs. Without it the test is skipped, but
-// fails in CI, which installs every such program.
+// Program returns the path of a program that the test needs. If the program is missing, the test is skipped
+// locally and fails in CI, which installs every such program.
 func Program(t testing.TB, name string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
@@ -94,7 +95,8 @@ func Program(t testing.TB, name string) string {
 	return path
 }
 
-// PythonWithYAML is [Program] for a Python that has PyYAML.
+// PythonWithYAML returns a Python interpreter that has PyYAML installed. If there is none, it skips or fails
+// the test as [Program] does.
 func PythonWithYAML(t testing.TB) string {
 	t.Helper()
 	for _, python := range []string{"python3", "/usr/bin/python3"} {
@@ -105,8 +107,8 @@ func PythonWithYAML(t testing.TB) string {
 	return Program(t, "python3 with PyYAML")
 }
 
-// Target marks a test that only one target of the Makefile runs. The target "compat" sets
-// ZOOCTL_TEST_COMPAT=required, and so on.
+// Target skips the test unless it is run by the given Makefile target. Each target sets an environment
+// variable: 'make compat' sets ZOOCTL_TEST_COMPAT=required, for example.
 func Target(t testing.TB, target string) {
 	t.Helper()
 	if !required(target) {
@@ -126,7 +128,7 @@ func Repeated(t testing.TB) {
 // size in that run, and make the same checks on fewer samples otherwise.
 func Nightly() bool { return os.Getenv("ZOOCTL_TEST_NIGHTLY") == "1" }
 
-// SkipsRepeated reports whether [Repeated] skips.
+// SkipsRepeated reports whether this run skips the tests marked with [Repeated].
 func SkipsRepeated() bool { return os.Getenv("ZOOCTL_TEST_REPEATED") == "skip" }
 
 func onApache() bool { return os.Getenv("ZOOCTL_TEST_ENGINE") == "apache" }

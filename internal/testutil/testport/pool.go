@@ -19,7 +19,7 @@ var ports portPool
 // portPool lends each port to one test at a time.
 type portPool struct {
 	mu     sync.Mutex
-	blocks []net.Listener // stay open until the program ends
+	blocks []net.Listener // listeners that reserve the blocks; they stay open until the program exits
 	free   []int          // least recently used first
 }
 
@@ -35,7 +35,7 @@ func (p *portPool) reserve() (port int, err error) {
 	return port, nil
 }
 
-// listen takes a port and listens on it. Ports that other programs occupy leave the pool.
+// listen reserves a port and listens on it. Ports that turn out to be in use are dropped from the pool.
 func (p *portPool) listen() (l net.Listener, port int, err error) {
 	for {
 		if port, err = p.reserve(); err != nil {

@@ -4,5 +4,5 @@ package testport
 
 import "syscall"
 
-// setReusePort does nothing where there is no such option.
+// setReusePort does nothing, because this system has no SO_REUSEPORT.
 func setReusePort(_, _ string, _ syscall.RawConn) error { return nil }

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// HoldDefaultPort occupies port 2181 until the test finishes. Every named cluster prefers that port, so one
-// test could take it while another test's cluster is down. All test binaries share the port: if only the
-// first held it, it would become free during the others' tests.
+// HoldDefaultPort occupies port 2181 until the test finishes. Named local clusters use that port if it is
+// free, so one test's cluster could otherwise take it while another test's cluster is restarting. Every test
+// binary binds the port in shared mode, so that it stays occupied until the last of them is done.
 func HoldDefaultPort(t testing.TB) {
 	t.Helper()
 	l, err := holdShared(t.Context(), 2181)

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// IsAlive reports whether a process exists and is no zombie.
+// IsAlive reports whether a process exists and is not a zombie.
 func IsAlive(pid int) bool {
 	if syscall.Kill(pid, 0) == syscall.ESRCH { //nolint:errorlint // it is a bare number
 		return false
@@ -40,7 +40,7 @@ func Parent(t testing.TB, pid int) int {
 func stateAndParent(pid int) (state string, parent int) {
 	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 	if err != nil {
-		text, _ = exec.Command("ps", "-o", "state=", "-o", "ppid=", "-p", strconv.Itoa(pid)).Output() // empty without the process
+		text, _ = exec.Command("ps", "-o", "state=", "-o", "ppid=", "-p", strconv.Itoa(pid)).Output() // the output is empty if the process does not exist
 	}
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 	if len(fields) < 2 {

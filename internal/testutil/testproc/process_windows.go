@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// IsAlive reports whether a process exists and has not ended.
+// IsAlive reports whether a process exists and has not exited.
 func IsAlive(pid int) bool {
 	process, err := windows.OpenProcess(windows.SYNCHRONIZE, false, uint32(pid))
 	if err != nil {

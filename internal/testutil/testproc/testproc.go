@@ -15,11 +15,11 @@ import (
 // Process is a running process.
 type Process struct {
 	PID         int
-	CommandLine string // empty while the process starts or ends
+	CommandLine string // empty while the process is starting or exiting
 }
 
-// WithEnvironment lists the other processes that have text in their environment, where a NUL ends each
-// variable. On Windows it finds none.
+// WithEnvironment lists the other processes whose environment contains text. Each variable is terminated by a
+// NUL byte, so text can end with one to match a whole value. On Windows it returns nil.
 func WithEnvironment(text string) (found []Process) {
 	switch runtime.GOOS {
 	case "darwin":
@@ -29,8 +29,8 @@ func WithEnvironment(text string) (found []Process) {
 	}
 	dirs, _ := filepath.Glob("/proc/[0-9]*") // fails for a bad pattern only
 	for _, dir := range dirs {
-		pid, _ := strconv.Atoi(filepath.Base(dir))               // the pattern has digits
-		environ, _ := os.ReadFile(filepath.Join(dir, "environ")) // empty for a process that has ended
+		pid, _ := strconv.Atoi(filepath.Base(dir))               // the glob matches only PID directories
+		environ, _ := os.ReadFile(filepath.Join(dir, "environ")) // empty if the process has exited
 		if pid == os.Getpid() || !bytes.Contains(environ, []byte(text)) {
 			continue
 		}
@@ -47,7 +47,7 @@ func CountDescriptors() (int, error) {
 		return 0, err
 	}
 	defer dir.Close()
-	names, err := dir.Readdirnames(-1) // os.ReadDir looks at each entry, which fails on macOS
+	names, err := dir.Readdirnames(-1) // os.ReadDir would stat the entries, which fails on macOS
 	return len(names), err
 }
 

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Start returns the first characters of data as a single line, followed by an ellipsis if there are more than
-// limit. Control characters become spaces, and trailing line breaks are dropped.
+// Preview returns the first limit characters of data as a single line, followed by an ellipsis if data is
+// longer. Control characters become spaces, and trailing line breaks are dropped.
 func Start(data []byte, limit int) string {
 	var text strings.Builder
 	for data = bytes.TrimRight(data, "\r\n"); len(data) > 0; limit-- {

@@ -26,7 +26,7 @@ type Part struct {
 	Command int // 1-based index of the enclosing command; 0 outside commands
 }
 
-// Parts splits the hint at its backticks and values.
+// Parts splits the hint at its backticks and {name} placeholders.
 func (h Hint) Parts() []Part {
 	var parts []Part
 	for i, text := range strings.Split(string(h), "`") {
@@ -78,7 +78,7 @@ func (h Hint) fill(mark string, quote func(string) string, values []any) string 
 		case command == 0:
 			text = fmt.Append(text, values[i])
 		default:
-			text = bytes.TrimSuffix(append(text, asWords(values[i], quote)...), []byte(" ")) // a list may be empty
+			text = bytes.TrimSuffix(append(text, asWords(values[i], quote)...), []byte(" ")) // an empty list must not leave an extra space
 		}
 	}
 	return string(text)

@@ -70,7 +70,7 @@ func (t Text) Map(change func(string) string) Text {
 	return Join(parts...)
 }
 
-// Has reports whether a part of the text has a style.
+// Has reports whether any part of the text has the given style.
 func (t Text) Has(style Style) bool {
 	return slices.ContainsFunc(t.Spans, func(s Span) bool { return s.Style == style })
 }

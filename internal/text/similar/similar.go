@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// maxLength keeps the quadratic comparison cheap.
+// maxLength is the length in bytes above which names are not compared, because edit distance takes quadratic
+// time.
 const maxLength = 100
 
 // Name returns the element of names closest to word, or "" if none is close enough.

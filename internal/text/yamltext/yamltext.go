@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/lazyregexp"
 )
 
-// notAString matches what YAML 1.1 reads as a boolean, a special key, a number or a time.
+// nonStringScalar matches the unquoted scalars that YAML 1.1 reads as a boolean, a special key, a number or a
+// timestamp.
 var notAString = lazyregexp.New(`^([yYnN]|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|=|<<` +
 	`|[-+]?(0b[01_]+|0x[[:xdigit:]_]+|0[0-7_]*|[1-9][\d_]*(:[0-5]?\d)*)` +
 	`|[-+]?(\d[\d_]*(:[0-5]?\d)+\.[\d_]*|(\d[\d_]*\.[\d_]*|\.[\d_]+)([eE][-+]\d+)?)` +

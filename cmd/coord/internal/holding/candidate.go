@@ -20,14 +20,15 @@ const minRestartInterval = time.Second
 
 // Candidate takes part in an election.
 type Candidate struct {
-	Rejoin bool            // join the election again after each term
-	OnLost *runner.Command // if set, it runs after leadership was lost
+	Rejoin bool            // join the election again after the command exits or leadership is lost
+	OnLost *runner.Command // optional command to run after leadership is lost
 	// WasSignalled reports whether, since the last call, a termination signal arrived while signals were
 	// being forwarded to a command.
 	WasSignalled func() bool
 }
 
-// Run runs a command whenever the request for leadership is granted.
+// Run waits for leadership and runs cmd while leading. With Rejoin, it repeats until an error or a signal
+// occurs.
 func (k Candidate) Run(ctx context.Context, c Client, r *Request, cmd runner.Command) (Result, error) {
 	for {
 		began := time.Now()

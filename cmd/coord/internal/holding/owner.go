@@ -15,11 +15,12 @@ import (
 // LockFilePrefix begins the name of each lock file that package hold creates.
 const LockFilePrefix = "zooctl-hold-"
 
-// maxLockFile exceeds the size of any lock file.
+// maxLockFileSize is the size in bytes above which a file is assumed not to be a lock file.
 const maxLockFile = 1 << 20
 
-// Owner identifies a lock and the script for which 'lock hold' keeps it. It is recorded in the local lock file,
-// because the lock's znode contains only the --id if one is given.
+// Owner identifies a lock and the script for which 'lock hold' holds it. It is used to warn a script that is
+// waiting for its own lock. The owner is recorded in the local lock file, because with --id the lock's znode
+// does not contain the script's PID.
 type Owner struct {
 	PID           int
 	Servers, Path string
@@ -29,8 +30,8 @@ func (o Owner) line() []byte {
 	return fmt.Appendf(nil, "\nowner %d %q %q\n", o.PID, o.Servers, o.Path)
 }
 
-// Record appends o to a lock file. It must be called before the script learns the file's name, since a release
-// request has to be the last line.
+// Record appends o to a lock file. It must be called before the script learns the file's name: 'lock release'
+// appends its request to the same file, and that request must be the last line.
 func (o Owner) Record(file string) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	positionDelay    = 300 * time.Millisecond // a lock that is acquired at once has no queue to show
+	positionDelay    = 300 * time.Millisecond // delay before the first update, so that short waits print nothing
 	positionInterval = 2 * time.Second
-	maxLine          = 79 // a longer line would not be overwritten
+	maxLine          = 79 // a longer line could wrap, and then could not be updated in place
 )
 
 // showPosition shows this session's queue position until hide is called. On a terminal it updates one line in

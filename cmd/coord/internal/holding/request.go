@@ -23,17 +23,17 @@ type Client struct {
 	Sessions      *target.Sessions
 	AskedTimeout  time.Duration // the session timeout that the user has set, or 0
 	Notice        func(string)
-	OnEvent       func(event, path string) // gets runner.EventWaiting and runner.EventReleased
+	OnEvent       func(event, path string) // called with runner.EventWaiting and runner.EventReleased
 	Terminal      io.Writer                // if set, shows the queue position in a line that is updated in place
 	SpeaksForUnit bool                     // report the request's state to systemd
 }
 
-// Request asks for a resource.
+// Request describes an attempt to acquire a lock, a semaphore permit or leadership.
 type Request struct {
 	recipes.LockOptions
 
 	Resource Resource
-	Paths    []string // only a lock can have several
+	Paths    []string // the resource's znode paths; only locks support more than one
 	Verbose  bool     // show the queue position even without a terminal
 }
 
@@ -41,7 +41,7 @@ type Request struct {
 type Result struct {
 	runner.Outcome
 
-	WasHeld bool // the work has started
+	WasHeld bool // the resource was acquired and the work was started
 }
 
 // Run acquires the resource, and runs a command while it is held.
@@ -77,7 +77,7 @@ func (r *Request) Run(ctx context.Context, c Client, cmd runner.Command) (Result
 	return Result{out, wasHeld}, err
 }
 
-// Keep acquires the resource and calls keep, which releases it.
+// Hold acquires the resource and calls keep, which is responsible for releasing it.
 func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) error) (Result, error) {
 	wasHeld, err := r.whileHeld(ctx, c, func() {}, func(_ *ops.Conn, held *recipes.Held) error {
 		if err := held.Settle(ctx); err != nil {
@@ -91,8 +91,8 @@ func (r *Request) Keep(ctx context.Context, c Client, keep func(*recipes.Held) e
 // maxTrySessions is the number of sessions that a non-blocking request may lose before it fails.
 const maxTrySessions = 3
 
-// whileHeld acquires the resource and calls work. If the session is lost before the work has started, only
-// the place in the queue is lost, and it queues again.
+// whileHeld acquires the resource and calls work. If the session is lost before the work has started,
+// whileHeld rejoins the wait queue with a new session. It calls onWait before each attempt.
 func (r *Request) whileHeld(ctx context.Context, c Client, onWait func(), work func(*ops.Conn, *recipes.Held) error) (wasHeld bool, err error) {
 	opts := r.LockOptions
 	opts.Wait, opts.OnMessage, opts.Terms.Asked = 0, c.Notice, time.Now()

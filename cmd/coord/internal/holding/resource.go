@@ -13,12 +13,13 @@ import (
 
 // Resource is something that clients queue for: a lock, a permit or leadership.
 type Resource struct {
-	Name string // in messages: "the lock"
+	Name string // description for messages, such as "the lock"
 
 	acquire func(ctx context.Context, conn *ops.Conn, paths []string, opts recipes.LockOptions) (*recipes.Held, error)
-	// queue returns a holder, and then the waiters.
+	// listQueue returns the clients at path in queue order, starting with a holder.
 	queue func(ctx context.Context, conn *ops.Conn, path string) ([]recipes.Queued, error)
-	// runContext returns the context of the holder's command.
+	// runContext returns the context for the command that runs while the resource is held, and a function
+	// that cancels it.
 	runContext func(ctx context.Context, conn *ops.Conn, held *recipes.Held) (context.Context, func())
 }
 

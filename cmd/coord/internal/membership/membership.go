@@ -23,10 +23,10 @@ type Membership struct {
 	Member    group.Member
 	Path      string
 	Sessions  *session.Loop[*ops.Conn]
-	OnSession func(*ops.Conn) // gets each session before the member joins with it
+	OnSession func(*ops.Conn) // called for each new session, before the member joins
 }
 
-// Stay keeps the member in the group until ctx ends, or the member cannot join.
+// Maintain keeps the member in the group until ctx is cancelled or joining fails.
 func (m Membership) Stay(ctx context.Context) error {
 	defer m.Sessions.Close()
 	return m.stay(ctx)
@@ -53,11 +53,11 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	running, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	first, failed := make(chan *ops.Conn, 1), make(chan error, 1)
-	go func() { // ends when the member leaves; waited for below
+	go func() { // exits when the member leaves; Run waits for its result below
 		err := m.stayWhileRunning(staying, func(conn *ops.Conn) {
 			select {
 			case first <- conn:
-			default: // the command runs already
+			default: // a session was already sent, and Run needs only the first
 			}
 		})
 		end(errNotJoined)
@@ -76,8 +76,8 @@ func (m Membership) Run(ctx context.Context, cmd runner.Command) (runner.Outcome
 	}
 }
 
-// stayWhileRunning is like Stay, but calls start when the command may start. After the first successful join
-// it retries all errors, because the command keeps running.
+// maintainWhileRunning is like Maintain, but calls start when the command may start. After the first
+// successful join it retries all errors, because the command keeps running.
 func (m Membership) stayWhileRunning(ctx context.Context, start func(*ops.Conn)) error {
 	defer m.Sessions.Close()
 	onSession, onJoined := m.OnSession, m.Member.Joined

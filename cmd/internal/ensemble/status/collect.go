@@ -28,7 +28,7 @@ const parallelRecipes = 16
 // Collect reads the recipes at and below root. If limit is positive, a recipe is marked stuck or overdue when
 // a client, an item or its last success is older than limit.
 func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Duration) (*Report, error) {
-	if err := conn.Sync(ctx, root); err != nil { // a server that has lost its quorum shows holders that are gone
+	if err := conn.Sync(ctx, root); err != nil { // without a sync, a server that has lost its quorum could report former holders
 		return nil, err
 	}
 	f := finder{conn: conn, candidates: make(map[candidate]bool)}
@@ -43,7 +43,7 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	if err := report.read(ctx, conn, slices.Collect(maps.Keys(f.candidates))); err != nil {
 		return nil, err
 	}
-	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // an idle lock may exist only as run records in sibling znodes
+	if missing != nil && len(report.Jobs) == 0 && len(report.Unread) == 0 { // root itself may be missing if it is an idle lock whose --once records are in sibling znodes
 		return nil, missing
 	}
 	report.Time = time.Now()
@@ -54,7 +54,7 @@ func Collect(ctx context.Context, conn *ops.Conn, root string, limit time.Durati
 	return report, nil
 }
 
-// read reads the candidates and adds the real recipes to the report.
+// addRecipes reads the candidates concurrently, and adds those that are confirmed as recipes to the report.
 func (r *Report) read(ctx context.Context, conn *ops.Conn, candidates []candidate) error {
 	var results, bulk sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
@@ -75,8 +75,8 @@ func (r *Report) read(ctx context.Context, conn *ops.Conn, candidates []candidat
 	return group.Wait()
 }
 
-// recipe reads a candidate. It returns nil if the names only resemble a recipe, or if the last client has
-// left.
+// readRecipe reads the state of a candidate. It returns nil if the znodes turn out not to be a recipe, or if
+// the last client has left.
 func (r *reader) recipe(p candidate) *Recipe {
 	var recipe *Recipe
 	switch p.kind {

@@ -46,8 +46,8 @@ func (f *finder) walk(ctx context.Context, root string) error {
 	return err
 }
 
-// recognize records the candidates that a znode suggests. It reports whether the children belong to a recipe,
-// and so cannot be group members.
+// addCandidates records a candidate for each recipe whose layout matches the znode's name or its children's
+// names. It reports whether the children belong to such a recipe, and so cannot be group members.
 func (f *finder) recognize(path string, children []string) (recognized bool) {
 	add := func(path string, kind recipelayout.Kind) { f.candidates[candidate{strings.Clone(path), kind}] = true }
 	if stem, kind := owningRecipe(path, children); kind != "" {
@@ -63,8 +63,9 @@ func (f *finder) recognize(path string, children []string) (recognized bool) {
 	return recognized
 }
 
-// owningRecipe returns the path and kind of the recipe that keeps its bookkeeping in the sibling znode at
-// path. kind is "" if there is no such recipe.
+// owningRecipe returns the path and kind of the recipe that owns the znode at path. Some recipes keep
+// metadata in a sibling znode, whose name is the recipe's name plus a suffix. kind is "" if path is not such
+// a sibling.
 func owningRecipe(path string, children []string) (stem string, kind recipelayout.Kind) {
 	stem, kind = recipelayout.ParseSibling(path)
 	if kind == "" || ops.CheckPath(stem) != nil || stem == "/" {
@@ -89,7 +90,7 @@ func (f *finder) choose(path string, children []string) []string {
 	}
 	var dirs []string
 	for _, kind := range kinds {
-		if kind != recipelayout.Semaphore { // applications also have znodes named "locks"
+		if kind != recipelayout.Semaphore { // still visit a semaphore's children: "locks" is also a common name for application znodes
 			dirs = append(dirs, recipelayout.ParentZnodes(kind)...)
 		}
 	}
@@ -103,7 +104,8 @@ func (f *finder) choose(path string, children []string) []string {
 	return chosen
 }
 
-// checkSiblings finds the bookkeeping that a recipe at root keeps in root's siblings.
+// checkSiblings adds candidates for recipes at root that keep metadata in root's siblings, which a walk of
+// root's subtree would miss.
 func (f *finder) checkSiblings(ctx context.Context, root string) error {
 	paths, err := f.siblings(ctx, root)
 	if err != nil {
@@ -132,7 +134,7 @@ func (f *finder) siblings(ctx context.Context, root string) ([]string, error) {
 	parent := ops.Parent(root)
 	names, _, err := f.conn.Children(ctx, parent)
 	switch {
-	case errors.Is(err, ops.ErrNoAuth): // a client may be allowed to read only its own part
+	case errors.Is(err, ops.ErrNoAuth): // the parent cannot be listed, so try the well-known sibling names
 		return recipelayout.Siblings(root), nil
 	case errors.Is(err, ops.ErrNoNode):
 		return nil, nil

@@ -8,9 +8,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// groupFinder finds possible groups: znodes that have only ephemeral children. Names do not reveal that, and
-// a Stat costs the server ten times as much as a name. It therefore probes just one child, and only if all
-// the children are leaves.
+// groupFinder finds possible groups: znodes that have only ephemeral children. Detecting an ephemeral znode
+// requires its Stat, which costs the server ten times as much as listing its name. groupFinder therefore
+// probes (reads the Stat of) just one child per parent, and only if all the children are leaves.
 type groupFinder struct {
 	conn      *ops.Conn
 	seed      maphash.Seed
@@ -30,7 +30,7 @@ type parentZnode struct {
 // shape identifies parent znodes that have the same depth and the same child names.
 type shape struct {
 	depth int
-	names uint64 // a hash
+	names uint64 // order-independent hash of the child names
 }
 
 // probeResults summarizes the probes of one shape.

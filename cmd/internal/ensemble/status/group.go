@@ -9,8 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// group reads a znode with only ephemeral children. That is a group, unless their names are random: then it may
-// be kazoo's Semaphore, or a double barrier that has not opened.
+// readGroup reads a znode whose children are all ephemeral. Such a znode is normally a group. If the child
+// names are UUIDs, it may instead be a kazoo Semaphore or a double barrier that has not opened yet.
 func (r *reader) group(path string) *Recipe {
 	members, ok := r.children(path, wantStat)
 	if (ok && len(members) == 0) || slices.ContainsFunc(members, isPersistent) {
@@ -33,7 +33,8 @@ func (r *reader) group(path string) *Recipe {
 	return &Recipe{State: Active, Members: knownIf(clients(members, memberID), ok)}
 }
 
-// withRandomNames returns the semaphore or the barrier that has these children, or nil for a group.
+// readSemaphoreOrBarrier reads a znode whose child names are UUIDs. It returns nil if the znode is neither a
+// semaphore nor a barrier.
 func (r *reader) withRandomNames(path string, names []string) *Recipe {
 	if recipelayout.IsHexUUID(names[0]) {
 		if recipe := r.semaphore(path); recipe != nil {

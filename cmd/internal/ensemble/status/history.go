@@ -11,11 +11,11 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Run is a run in the history of a lock.
+// Run describes one execution of a command under a lock, as recorded by 'lock run --history'.
 type Run struct {
 	Began   time.Time              `json:"began"`
 	Who     string                 `json:"who"`
-	Process string                 `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Process string                 `json:"process,omitempty"` // the client's HOST:PID, if Who is a custom name
 	Status  recipelayout.RunStatus `json:"status"`
 	Code    *int                   `json:"code,omitempty"` // exit code; nil if none was recorded
 	Seconds *float64               `json:"seconds,omitempty"`

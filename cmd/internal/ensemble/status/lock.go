@@ -41,7 +41,8 @@ func (r *reader) contenders(path string) (contenders []znode, ok bool) {
 	return contenders, ok
 }
 
-// firstZnodes returns the first znode of each client among names, in the order of the queue.
+// firstZnodePerClient returns the first znode of each client among names, in queue order. ordered is false if
+// the sequence numbers have overflowed.
 func firstZnodes(names []string) (first []string, ordered bool) {
 	type entry struct{ name, number, party string }
 	var entries []entry

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-// once reads the records of --once and --once-per. stem is their path without a suffix.
+// readOnce reads the znodes in which 'lock run --once' and '--once-per' record the last success and the last
+// attempt. Their paths are basePath plus a suffix.
 func (r *reader) once(stem string) *Recipe {
 	done, _, doneRead := r.readRunRecord(stem + recipelayout.DoneSuffix)
 	tried, firstTry, triedRead := r.readRunRecord(stem + recipelayout.TriedSuffix)

@@ -19,7 +19,7 @@ func (r *reader) pool(path string) *Recipe {
 	}
 	recipe.Failing = r.failingWorkers(ops.Join(path, recipelayout.PoolWorkers), recipe.Workers, func(z znode) (string, bool) {
 		var profile struct{ Failing bool }
-		_ = json.Unmarshal(z.Data, &profile) // a worker without a profile gets no tasks
+		_ = json.Unmarshal(z.Data, &profile) // a worker with an invalid value is not reported as failing
 		return recipelayout.WorkerName(z.name), profile.Failing
 	})
 	candidates, ok := r.contenders(ops.Join(path, recipelayout.PoolLeader))

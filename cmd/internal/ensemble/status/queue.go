@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// queue reads a queue of any layout. It lists the items once, and reads the Stat of a few.
+// readQueue reads a queue in the layout of zooctl, Curator or kazoo. It lists the items once, and reads the
+// Stat of only a few of them.
 func (r *reader) queue(path string) *Recipe {
 	children, listed := r.names(path)
 	dir, metaPath, dirs := path, path, children
@@ -102,7 +103,7 @@ func workState(running, all int) State {
 
 // backlog groups a queue's items by state.
 type backlog struct {
-	ready    []string // without a claim or a delay
+	ready    []string // items that are neither claimed by a consumer nor delayed
 	claimed  []string
 	delayed  int
 	due      int // number of items whose delay has elapsed
@@ -119,7 +120,7 @@ func classifyItems(items, taken, delays []string, now time.Time) (b backlog) {
 	for _, name := range delays {
 		item, due := recipelayout.ParseDelay(name)
 		ends[item] = due
-		delete(claimed, item) // a delayed item's claim only hides it from kazoo's consumers
+		delete(claimed, item) // a delayed item is not running; it is claimed only to hide it from kazoo's consumers
 	}
 	for _, name := range items {
 		due := ends[name]
@@ -149,7 +150,7 @@ func (r *reader) firstPush(dir string, names []string) (time.Time, bool) {
 	for i, name := range names {
 		items[i] = item{recipelayout.ItemNumber(name), name}
 	}
-	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // not by priority
+	slices.SortFunc(items, func(a, b item) int { return cmp.Compare(a.number, b.number) }) // push order, ignoring priority
 	var paths []string
 	for n := 1; n <= len(items); n *= 2 {
 		paths = append(paths, ops.Join(dir, items[n-1].name))

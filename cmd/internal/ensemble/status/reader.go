@@ -14,7 +14,7 @@ import (
 type reader struct {
 	ctx  context.Context
 	conn *ops.Conn
-	bulk *sync.Mutex // serializes the large reads of a session
+	bulk *sync.Mutex // shared by a session's readers to serialize large reads
 
 	unread ops.Failures
 	err    error // a session error, which fails the whole report
@@ -65,7 +65,7 @@ func (r *reader) all(paths []string, want ops.Want) (all []znode, ok bool) {
 	return all, ok
 }
 
-// one returns the znode at path, or an empty one if there is none.
+// readZnode returns the znode at path, or the zero value if it does not exist.
 func (r *reader) one(path string, want ops.Want) (z znode, ok bool) {
 	all, ok := r.all([]string{path}, want)
 	if len(all) == 0 {
@@ -81,7 +81,7 @@ var (
 	wantNames = ops.Want{Children: true}
 )
 
-// names returns the children of a znode, in no order.
+// listChildren returns the names of a znode's children, unsorted.
 func (r *reader) names(path string) (names []string, ok bool) {
 	z, ok := r.one(path, wantNames)
 	return z.Children, ok
@@ -93,7 +93,7 @@ func (r *reader) count(path string) Metric[int] {
 	return knownIf(int(z.Stat.NumChildren), ok)
 }
 
-// childPaths returns the paths of children.
+// childPaths joins each name to the parent path.
 func childPaths(parent string, names []string) []string {
 	paths := make([]string, len(names))
 	for i, name := range names {

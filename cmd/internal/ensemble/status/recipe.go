@@ -15,7 +15,7 @@ import (
 // State is a one-word summary of a recipe's state.
 type State string
 
-// The states.
+// The states of a recipe.
 const (
 	Idle    State = "idle"    // no client or item
 	Held    State = "held"    // a lock or semaphore has a holder
@@ -24,13 +24,13 @@ const (
 	Running State = "running" // items, tasks or a barrier round are in progress
 	Open    State = "open"    // a latch has opened
 	Active  State = "active"  // a group or shard set has members
-	Done    State = "done"    // the last run has succeeded
+	Done    State = "done"    // the last --once or --once-per run succeeded
 	Tried   State = "tried"   // the last run is still running, or its machine has died
 	Failed  State = "failed"  // the last finished run failed
 	Blocked State = "blocked" // clients wait for a znode that no session owns
-	Stuck   State = "stuck"   // a client or an item is older than the limit
-	Overdue State = "overdue" // the last success is older than the limit
-	Unknown State = "unknown" // a part cannot be read
+	Stuck   State = "stuck"   // a client or an item is older than the limit passed to Collect
+	Overdue State = "overdue" // the last success is older than the limit passed to Collect
+	Unknown State = "unknown" // some of the recipe's znodes cannot be read
 	Gone    State = "gone"    // the znodes were deleted; reported only by Changes
 )
 
@@ -47,31 +47,31 @@ type Recipe struct {
 	Oldest  Metric[time.Time] `json:"oldest,omitzero"` // arrival time of the first waiter or the oldest backlog item
 	Waiters Metric[int]       `json:"waiters,omitzero"`
 	Permits Metric[int]       `json:"permits,omitzero"`
-	Needed  Metric[int]       `json:"needed,omitzero"` // members or hits needed to open a barrier or latch
-	Hits    Metric[int]       `json:"hits,omitzero"`
+	Needed  Metric[int]       `json:"needed,omitzero"`  // members or hits needed to open a barrier or latch
+	Hits    Metric[int]       `json:"hits,omitzero"`    // times that a latch has been counted down
 	Backlog Metric[int]       `json:"backlog,omitzero"` // items that are neither running nor delayed
 	Running Metric[int]       `json:"running,omitzero"`
 	Delayed Metric[int]       `json:"delayed,omitzero"`
 	Done    Metric[int]       `json:"done,omitzero"`
-	Dead    Metric[int]       `json:"dead,omitzero"`
+	Dead    Metric[int]       `json:"dead,omitzero"` // items or tasks that have failed permanently
 	Workers Metric[int]       `json:"workers,omitzero"`
 	Failing Metric[[]Client]  `json:"failing,omitzero"` // workers that are backing off after failures
 	Keys    Metric[int]       `json:"keys,omitzero"`    // shard keys that are held by a member
 
 	Success Metric[time.Time] `json:"last_success,omitzero"`  // start of the last successful --once or --once-per run
-	By      string            `json:"by,omitempty"`           // the client of that run
-	Process string            `json:"process,omitempty"`      // HOST:PID, if By is another name
-	Tried   Metric[time.Time] `json:"tried,omitzero"`         // start of the first attempt after that run
-	Failure *Failure          `json:"last_failure,omitempty"` // the latest failed attempt after that run
+	By      string            `json:"by,omitempty"`           // the client that made the last successful run
+	Process string            `json:"process,omitempty"`      // that client's HOST:PID, if By is a custom name
+	Tried   Metric[time.Time] `json:"tried,omitzero"`         // start of the first attempt since the last success
+	Failure *Failure          `json:"last_failure,omitempty"` // the latest failure since the last success
 	Locks   []string          `json:"locks,omitempty"`        // lock paths, if the run held several
-	Final   bool              `json:"final,omitempty"`        // no further run is due
+	Final   bool              `json:"final,omitempty"`        // a --once run has succeeded, so no further run is due
 }
 
 // Failure describes a failed run.
 type Failure struct {
 	At      time.Time `json:"at"`
 	Who     string    `json:"who"`
-	Process string    `json:"process,omitempty"` // HOST:PID, if Who is another name
+	Process string    `json:"process,omitempty"` // the client's HOST:PID, if Who is a custom name
 	Reason  string    `json:"reason"`
 }
 
@@ -94,6 +94,7 @@ func newClient(who string, stat ops.Stat) Client {
 	return c
 }
 
+// sanitizeName truncates text from a znode to maxClientNameLen bytes, and replaces invalid UTF-8.
 func clientName(who string) string {
 	if len(who) > maxName {
 		who = who[:maxName] + "…"

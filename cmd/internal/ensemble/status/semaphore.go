@@ -12,7 +12,7 @@ func (r *reader) semaphore(path string) *Recipe {
 	top, read := r.one(path, ops.Want{Data: true, Children: true})
 	permits, counted := recipelayout.ParseCount(top.Data)
 	recipe := &Recipe{Kind: recipelayout.Semaphore, State: Idle}
-	if counted || !read { // Curator does not store the number
+	if counted || !read { // Curator does not store the number of permits
 		recipe.Permits = knownIf(permits, read)
 	}
 	var holders, waiters []znode
@@ -21,7 +21,7 @@ func (r *reader) semaphore(path string) *Recipe {
 		holders, held = r.contenders(ops.Join(path, recipelayout.Permits))
 		waiters, queued = r.contenders(ops.Join(path, recipelayout.PermitWaiters))
 		if !counted && held && len(holders) == 0 {
-			return nil // probably unrelated znodes that have the same common names
+			return nil // probably application znodes that happen to use a semaphore's names
 		}
 		holders = withoutFirstWaiter(holders, waiters, permits)
 	} else {
@@ -43,8 +43,8 @@ func (r *reader) semaphore(path string) *Recipe {
 	return recipe
 }
 
-// withoutFirstWaiter removes the permit znode that the first waiter creates before it holds a permit. permits
-// is 0 if unknown.
+// withoutFirstWaiter removes the first waiter from holders. That waiter creates its permit znode before a
+// permit is free, so it looks like a holder. permits is the size of the semaphore, or 0 if unknown.
 func withoutFirstWaiter(holders, waiters []znode, permits int) []znode {
 	if len(waiters) == 0 {
 		return holders

@@ -73,7 +73,7 @@ func (r *Report) Troubled() []Recipe {
 	return some
 }
 
-// IsCritical reports whether a job is overdue because it fails.
+// IsCritical reports whether any --once or --once-per job is overdue and has failed since its last success.
 func (r *Report) IsCritical() bool {
 	return slices.ContainsFunc(r.Jobs, func(j Recipe) bool { return j.State == Overdue && j.Failure != nil })
 }

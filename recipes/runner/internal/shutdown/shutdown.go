@@ -9,21 +9,22 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/leasetime"
 )
 
-// reloadTime is how long a command must survive SIGHUP for that to count as a reload.
+// reloadWindow is how long a command must survive a forwarded SIGHUP for the signal to count as a
+// configuration reload rather than as a request to exit.
 const reloadTime = time.Second
 
 // Leftovers selects what happens to processes that remain after the command exits on its own.
 type Leftovers int
 
-// The choices, in the order of runner.Survivors.
+// The policies for leftover processes. Their values must match those of runner.Survivors.
 const (
-	ReportDaemons Leftovers = iota
+	ReportDaemons Leftovers = iota // terminate the process group; report daemons and let them run
 	WaitForAll
 	TerminateDaemons
 	LeaveAll
 )
 
-// Rules are the settings of a job.
+// Rules holds a job's grace periods and its policy for leftover processes.
 type Rules struct {
 	Grace         time.Duration
 	LeftoverGrace time.Duration // replaces Grace after the command exits on its own
@@ -36,13 +37,13 @@ type Lease struct{ Term, Kill time.Duration }
 // Target selects processes of a job.
 type Target int
 
-// The targets.
+// The sets of processes that a signal can be sent to.
 const (
 	Nobody     Target = iota
-	Group             // those in the process group of the command
-	Daemons           // all others
-	Background        // those that ignore the keyboard's signals, as a script's "step &" does
-	Nohup             // those that ignore SIGHUP
+	Group             // processes in the command's process group
+	Daemons           // processes outside the command's process group
+	Background        // processes that ignore SIGINT and SIGQUIT, as a script's "cmd &" does
+	Nohup             // processes that ignore SIGHUP
 	Everyone
 )
 
@@ -58,20 +59,20 @@ type Send struct {
 // Notice is a decision to report to the process that holds the lease.
 type Notice int
 
-// The notices.
+// The possible values of a Notice.
 const (
 	LeaseExpired         Notice = iota + 1 // the job is being terminated because the lease was not renewed
 	Interrupted                            // SIGHUP terminated the command instead of reloading it
 	KilledOnRequest                        // a second signal asked to kill the job
 	TerminatingLeftovers                   // processes that outlived the command are being terminated
 	Waiting                                // processes that outlived the command are awaited without a timeout
-	DaemonsLiveOn
+	DaemonsLiveOn                          // the job is over, but processes outside its process group keep running
 )
 
 // Remaining describes the processes that still run after the main process has exited.
 type Remaining struct {
-	Group bool // some in the command's group
-	Any   bool
+	Group bool // at least one process remains in the command's process group
+	Any   bool // at least one process remains, in any process group
 }
 
 // Step lists the actions that the caller must perform now.
@@ -79,21 +80,21 @@ type Step struct {
 	Sends   []Send
 	Notices []Notice
 	Over    bool          // the job is over, so its lock may be released
-	Next    time.Duration // the time of the next step, unless something happens before
+	Next    time.Duration // when to call Step again if no event occurs first; 0 if nothing is scheduled
 	Polls   bool          // the caller must poll, because processes may exit or change group without an event
 }
 
-// stage is the progress of a shutdown. It never decreases.
+// stage is the progress of a shutdown.
 type stage int
 
 const (
 	running     stage = iota // no signal is scheduled
-	finishing                // the main process has exited; the rest get SIGTERM at Machine.due
-	terminating              // SIGKILL follows at Machine.due
+	finishing                // the main process has exited; the others get SIGTERM at Machine.stageDeadline
+	terminating              // SIGTERM was sent; SIGKILL follows at Machine.stageDeadline
 	killing
 )
 
-// Machine is the state of one job.
+// Machine is the shutdown state machine for one job.
 type Machine struct {
 	Rules
 	Lease Lease
@@ -101,18 +102,18 @@ type Machine struct {
 	stage          stage
 	due            time.Duration
 	mustEnd        Target // processes that must exit; Everyone unless the command exits on its own
-	exitedOnItsOwn bool   // the command exited on its own, so rule 4 applies
+	exitedOnItsOwn bool   // the command exited without being asked to, so Rules.Leftovers applies
 	mainExited     bool
 	leaseExpired   bool
 
 	request   syscall.Signal                   // the termination signal received; SIGTERM takes precedence
-	forwarded map[syscall.Signal]time.Duration // when each was last passed on
+	forwarded map[syscall.Signal]time.Duration // when each termination signal was last forwarded
 	stopAsked time.Duration                    // the time of the first SIGTERM or SIGINT
 
 	step Step // actions accumulated for the next call of Step
 }
 
-// New returns the machine of a job that has just started.
+// New returns the state machine for a job that has just started.
 func New(rules Rules, lease Lease) *Machine {
 	return &Machine{Rules: rules, Lease: lease, mustEnd: Everyone, forwarded: map[syscall.Signal]time.Duration{}}
 }
@@ -185,7 +186,7 @@ func (m *Machine) forwardedWithin(now time.Duration, s syscall.Signal, span time
 	return ok && now-at < span
 }
 
-// MainExited handles the exit of the main process. diedOf is the signal that killed it, or 0.
+// MainExited handles the exit of the main process. killedBy is the signal that killed it, or 0.
 func (m *Machine) MainExited(now time.Duration, diedOf syscall.Signal) {
 	m.mainExited = true
 	if m.request == 0 && (diedOf == syscall.SIGHUP || m.forwardedWithin(now, syscall.SIGHUP, reloadTime)) {
@@ -213,7 +214,7 @@ func (m *Machine) HasMainExited() bool { return m.mainExited }
 // terminateUnreached sends SIGTERM to the processes that did not receive the termination signal or that
 // ignore it. The others may be cleaning up and are spared.
 func (m *Machine) terminateUnreached() {
-	if _, ok := m.forwarded[m.request]; !ok || m.request == syscall.SIGHUP { // a terminal, too, signals only the group
+	if _, ok := m.forwarded[m.request]; !ok || m.request == syscall.SIGHUP { // daemons missed the signal: neither a terminal's signals nor a forwarded SIGHUP go beyond the group
 		m.send(syscall.SIGTERM, Daemons)
 	}
 	if m.request == syscall.SIGHUP {
@@ -238,7 +239,7 @@ func (m *Machine) applyLeftovers(now time.Duration) {
 	}
 }
 
-// Step returns the actions that are due. left is used only after MainExited.
+// Step returns the actions that are due at now. remainingProcs is ignored until MainExited has been called.
 func (m *Machine) Step(now time.Duration, left Remaining) Step {
 	if m.isOver(left) {
 		m.step.Sends, m.step.Over = nil, true
@@ -286,7 +287,7 @@ func (m *Machine) advance(now time.Duration, left Remaining) {
 	case m.stage == terminating && now >= m.due:
 		m.stage = killing
 	}
-	if m.stage == killing { // in every step, since a process may have forked just before
+	if m.stage == killing { // repeat SIGKILL on every step, because a process may have forked just before it was killed
 		m.send(syscall.SIGKILL, m.mustEnd)
 	}
 }

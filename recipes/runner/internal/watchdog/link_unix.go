@@ -13,8 +13,9 @@ import (
 // maxFiles is the maximum number of file descriptors in a message.
 const maxFiles = 4
 
-// syscallMu serializes the non-blocking system calls of all links. On a busy machine Go starts a thread for
-// each delayed call, and crashes if the process limit forbids that.
+// syscallMu serializes the sendmsg and recvmsg calls of all links. They do not block, but on a busy machine
+// they can take long enough for Go to start another thread for each one. Go crashes if the process limit
+// forbids that.
 var syscallMu sync.Mutex
 
 // Link is one end of the socket between a watchdog and the process that owns it. One goroutine may send while
@@ -22,7 +23,7 @@ var syscallMu sync.Mutex
 type Link struct {
 	file     *os.File
 	raw      syscall.RawConn
-	received codec // not yet decoded
+	received codec // bytes and descriptors that were received but not yet decoded
 	written  []byte
 }
 
@@ -41,7 +42,7 @@ func NewLink(firstSize int) (ours *Link, theirs int, err error) {
 	}
 	const leastBuffer = 8 << 10 // the default on macOS
 	if firstSize > leastBuffer/2 {
-		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10) // Linux has that much anyway
+		_ = syscall.SetsockoptInt(fds[0], syscall.SOL_SOCKET, syscall.SO_SNDBUF, firstSize+128<<10) // best effort; Linux's default buffer is normally large enough
 		_ = syscall.SetsockoptInt(fds[1], syscall.SOL_SOCKET, syscall.SO_RCVBUF, firstSize+128<<10)
 	}
 	return openLink(fds[0]), fds[1], nil
@@ -61,7 +62,7 @@ func (l *Link) closeForWriting() {
 	_ = l.raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_WR) }) // it may be closed
 }
 
-// Send writes a message. The descriptors in it stay open.
+// Send writes a message. Its file descriptors are passed with SCM_RIGHTS, and stay open in this process.
 func (l *Link) Send(m Message) error {
 	c := codec{data: append(l.written[:0], make([]byte, numberSize)...)}
 	m.code(&c)
@@ -94,8 +95,8 @@ func (l *Link) Send(m Message) error {
 	return failed
 }
 
-// Receive reads the next message. When the other process has ended it fails with io.EOF, or on Linux
-// with ECONNRESET if that process had not read everything.
+// Receive reads the next message into m. It returns io.EOF once the peer has closed the link or exited. On
+// Linux it returns ECONNRESET instead if the peer left data unread.
 func (l *Link) Receive(m Message) error {
 	for !l.hasMessage() {
 		if err := l.read(); err != nil {
@@ -137,7 +138,7 @@ func (l *Link) read() error {
 		return io.EOF
 	}
 	c.data = c.data[:len(c.data)+n]
-	messages, _ := syscall.ParseSocketControlMessage(control[:controlSize]) // the kernel has written them
+	messages, _ := syscall.ParseSocketControlMessage(control[:controlSize]) // control messages from the kernel are well formed
 	for i := range messages {
 		fds, _ := syscall.ParseUnixRights(&messages[i])
 		for _, fd := range fds {

@@ -23,7 +23,8 @@ const processName = "guard"
 // Title returns the command line for a watchdog of this process.
 func Title() string { return title + strconv.Itoa(os.Getpid()) }
 
-// ownerVariable is the environment variable that makes a process a watchdog. It holds the owner's PID.
+// ownerVariable is the environment variable that makes a process a watchdog. It holds the PID of the owner:
+// the zooctl process that started the watchdog.
 const ownerVariable = "ZOOCTL_GUARD_OF"
 
 // inheritedEnv lists the environment variables for TLS, DNS and Kerberos that a watchdog needs to close a
@@ -53,8 +54,8 @@ func Environment() []string {
 // then closes the session.
 const (
 	linkFD     = 0
-	jobsLiveFD = 1 // the writing end
-	jobsOverFD = 2 // the reading end
+	jobsLiveFD = 1 // write end of the shared pipe
+	jobsOverFD = 2 // read end of the shared pipe
 )
 
 // SessionToClose is the encoded session handle if this process is a watchdog that must close its dead owner's
@@ -79,7 +80,7 @@ func serve(owner int) (handle string) {
 	becomeWatchdog()
 	link := openLink(linkFD)
 	relaySignals(owner)
-	ownprocess.ReserveThreads() // before the first read, so that the owner knows that a crash here started no job
+	ownprocess.ReserveThreads() // before reading a request: if this crashes, the unread request shows the owner that no job was started
 	requests := receiveAll(link)
 	report, _ := reporter(link)
 	s := NewSupervisor(requests, report, nil)
@@ -99,7 +100,7 @@ func serve(owner int) (handle string) {
 	return handle
 }
 
-// receiveAll returns the requests of a link, until it is closed.
+// receiveAll returns a channel of the requests that arrive on link. The channel is closed when reading fails.
 func receiveAll(link *Link) <-chan Request {
 	requests := make(chan Request)
 	go func() { // runs until the link is closed
@@ -126,15 +127,17 @@ func allowStops(job Job) {
 	}
 }
 
-// reporter returns a function that sends reports without blocking, because a suspended owner reads nothing
-// and its job must still be terminated. When the queue is half full, it drops the kinds of report that a job
-// can trigger without limit. After finish, the owner reads EOF.
+// newReporter returns a function that queues reports for a goroutine to send. The supervisor must not block
+// on the socket, because a suspended owner reads nothing and its job must still be terminated. A job can
+// cause any number of SignalDenied and SignalObserved reports, so those are dropped while the queue is at
+// least half full, which leaves room for the others. After finish, the owner reads the queued reports and
+// then EOF.
 func reporter(link *Link) (report func(Report), finish func()) {
 	waiting := make(chan Report, 128)
-	go func() { // ends after finish
+	go func() { // exits once finish has been called and the queue is empty
 		defer link.closeForWriting()
 		for r := range waiting {
-			_ = link.Send(&r) // the reader of requests notices the owner's death
+			_ = link.Send(&r) // if the owner has died, receiveAll detects that
 		}
 	}()
 	return func(r Report) {
@@ -166,8 +169,8 @@ func relaySignals(owner int) {
 	}()
 }
 
-// isChosenToClose waits until the jobs of all the session's watchdogs are over. It returns true only in the
-// watchdog that read the token.
+// awaitCloseToken waits until the jobs of all the session's watchdogs are over. It reports whether this
+// watchdog read the token from their shared pipe, and so must close the session.
 func isChosenToClose() (chosen bool) {
 	_ = syscall.Close(jobsLiveFD)
 	for {

@@ -12,7 +12,8 @@ import (
 // RequestKind is the type of a Request.
 type RequestKind int
 
-// The requests. Those for a job that is over are ignored.
+// The kinds of request. The comments refer to fields of Request. Requests for a job that is already over are
+// ignored.
 const (
 	SetSessionHandle RequestKind = iota // store the session handle in Ticket, to close the session if the owner dies
 	Start                               // start Job under Lease
@@ -20,15 +21,15 @@ const (
 	Forward                             // forward Signal to the job
 	Terminate
 	ObserveTerminal // keep a signal sentinel in the command's process group
-	ObserveUnit     // start a signal sentinel in its own Unix session
+	ObserveUnit     // start a signal sentinel in its own Unix session, to detect systemd stopping the whole unit
 	AddSlot         // serve the link in Job.Files as a slot for parallel jobs
 	CloseSlot       // close the slot; the last request on its link
 )
 
-// Request is a message from the owner of a job.
+// Request is a message to a Supervisor from its owner, the zooctl process on whose behalf it runs jobs.
 type Request struct {
 	Kind   RequestKind
-	Ticket string
+	Ticket string // the ZooKeeper session handle, as JSON
 	Job    Job
 	Lease  shutdown.Lease // on the [Now] clock
 	Signal syscall.Signal
@@ -40,7 +41,7 @@ type Job struct {
 	Argv, Env  []string
 	Files      []int // stdin, stdout, stderr; and the terminal, if the job starts in its foreground
 	Terminal   bool  // the owner has a controlling terminal
-	Observed   bool  // apply ObserveTerminal before the job starts
+	Observed   bool  // the job needs a signal sentinel from the start, as if ObserveTerminal had been sent
 	OwnerGroup int   // the owner's process group, which gets the terminal back if the owner dies
 	Rules      shutdown.Rules
 }
@@ -48,31 +49,32 @@ type Job struct {
 // ReportKind is the type of a Report.
 type ReportKind int
 
-// The reports. The last one of a job is Failed, Unfit or Over.
+// The kinds of report. The comments refer to fields of Report. A job's final report is StartFailed,
+// OutOfResources or JobDone.
 const (
 	Failed         ReportKind = iota // the command failed to start, with Errno
-	Unfit                            // the watchdog lacks a subreaper or descriptors for the job, because of Errno
-	Started                          // the command runs with PID First in Group; Keeper is its subreaper's PID, or 0
-	SignalObserved                   // Signal reached the command's group or stopped the main process, before At
+	Unfit                            // the watchdog could not get a subreaper or file descriptors for the job; Errno is the cause
+	Started                          // the command is running; First, Group and Keeper identify its processes
+	SignalObserved                   // Signal reached the command's process group or stopped the main process, no later than At
 	MainExited                       // the main process exited with Status
-	Decided                          // the shutdown logic issued Notice about the processes in Names
+	Decided                          // the shutdown state machine issued Notice; Names lists the affected processes, if relevant
 	Unsignalled                      // permission to signal the processes in Names was denied
-	Over                             // the job was over by At; Status is the main process's exit status
+	Over                             // the job finished no later than At; Status is the main process's exit status
 )
 
-// Report is a message to the owner of a job.
+// Report is a message from a Supervisor to its owner.
 type Report struct {
 	Kind         ReportKind
 	Errno        syscall.Errno
-	First, Group int
-	Keeper       int
+	First, Group int // the main process's PID and its process group
+	Keeper       int // the PID of the job's subreaper, or 0 if it has none
 	Signal       syscall.Signal
 	At           time.Duration // on the [Now] clock
 	Status       syscall.WaitStatus
 	Notice       shutdown.Notice
-	Names        []string // "sleep (4711)"
-	Childless    bool     // with Over: no process is left, so the watchdog can take another job
-	ChecksSender bool     // with Started: a sentinel is running that reports SIGINT and SIGQUIT only if they were typed
+	Names        []string // process names with PIDs, such as "sleep (4711)"
+	Childless    bool     // for JobDone: no process is left, so the watchdog can run another job
+	ChecksSender bool     // for Started: the job has a signal sentinel that reports SIGINT and SIGQUIT only if they came from the keyboard
 }
 
 func (r *Request) code(c *codec) {
@@ -112,8 +114,8 @@ func (r *Report) code(c *codec) {
 // Message is a *Request or a *Report.
 type Message interface{ code(*codec) }
 
-// codec writes or reads the fields of a message, so that one list of them serves both directions.
-// Both ends are the same program, which is why it trusts what it reads.
+// codec encodes or decodes the fields of a message, so that each message type lists its fields only once. It
+// does not validate its input, because both ends of a link run the same executable.
 type codec struct {
 	reading bool
 	data    []byte
@@ -136,7 +138,7 @@ func number[T ~int | ~int64 | ~uint32 | ~uintptr](c *codec, field *T) {
 	*field, c.data = T(n), c.data[numberSize:]
 }
 
-// length writes n, or reads a length in its place.
+// length encodes and returns n. When decoding, it ignores n and returns the decoded number.
 func (c *codec) length(n int) int {
 	number(c, &n)
 	return n
@@ -169,7 +171,8 @@ func (c *codec) texts(field *[]string) {
 	}
 }
 
-// files passes descriptors. Those for which the reader had no room become -1.
+// fdsField encodes or decodes a list of file descriptors. A descriptor that did not arrive, because the
+// receiver was at its open file limit, is decoded as -1.
 func (c *codec) files(field *[]int) {
 	n := c.length(len(*field))
 	if !c.reading {

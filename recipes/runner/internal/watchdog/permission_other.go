@@ -4,5 +4,6 @@ package watchdog
 
 import "syscall"
 
-// isSignalDenied reports whether this process may not signal a process, or for a negative pid a group.
+// isSignalDenied reports whether this process lacks permission to signal pid. A negative pid means a process
+// group.
 func isSignalDenied(pid int) bool { return syscall.Kill(pid, 0) == syscall.EPERM }

@@ -17,19 +17,19 @@ import (
 type Process struct {
 	PID, Parent, Group int
 	Name               string
-	State              byte          // as ps shows it; 0 if the process is hidden
+	State              byte          // state letter as shown by ps; 0 if /proc has no information
 	Began              time.Duration // start time on the Now clock, rounded down to a ClockTick
 
 	ignored      uint64 // bit mask of ignored signals
 	handlesStops bool   // it blocks, ignores or catches SIGTTIN or SIGTTOU
-	ended        bool   // a zombie without threads
+	ended        bool   // the process is a zombie and has no running threads
 	helper       helper
 	nested       bool // a descendant of a nested zooctl's watchdog
 }
 
-// helper classifies the support processes of a zooctl that runs inside the job. They must outlive the job to
-// release that zooctl's locks, and then exit on their own. They are therefore neither terminated nor waited
-// for.
+// helperKind classifies the support processes of a nested zooctl, that is, a zooctl that runs inside the job.
+// They must outlive the job to release that zooctl's locks, and then exit on their own. They are therefore
+// neither terminated nor waited for.
 type helper int
 
 const (
@@ -59,21 +59,21 @@ type processTree struct {
 	mainPID, group int
 	unreported     []int               // candidates for the job's group if the watchdog died before reporting it
 	roots          func() []int        // lists the job's top-level PIDs; nil in a watchdog, where all children count
-	subreaper      *subreaper          // the parent of the job, or nil for this process
+	subreaper      *subreaper          // the job's parent in a shared watchdog; nil if this process is the parent
 	status         *syscall.WaitStatus // exit status of the main process, or nil while it runs
-	leader         int                 // PID of the group's zombie leader until it is reaped; see deadLeader
-	childless      bool                // the job's subreaper has no child left
+	leader         int                 // PID of the process group's zombie leader, or 0; see newGroupWithZombieLeader
+	childless      bool                // the job's parent is known to have no children left
 
 	ownerGroup int              // the owner's process group
-	modes      *syscall.Termios // the terminal's modes before a job that started in the foreground
+	modes      *syscall.Termios // terminal modes saved before the job started in the foreground, or nil
 
-	terminal observer         // in the command's process group, for signals from the terminal
-	unit     observer         // in its own Unix session, for a SIGTERM to all processes
+	terminal observer         // sentinel in the command's process group; detects signals from the terminal
+	unit     observer         // sentinel in its own Unix session; detects a SIGTERM to the whole systemd unit
 	env      []string         // environment for signal sentinels
-	seen     []syscall.Signal // unreported signals that reached the sentinel or stopped the main process
+	seen     []syscall.Signal // signals that reached a sentinel or stopped the main process; consumed by reportSignals
 
-	terminated, refused map[identity]bool
-	hasSigterm          bool // the SIGTERM being forwarded already reached the whole systemd unit
+	terminated, refused map[identity]bool // processes that have had SIGTERM, and that may not be signalled
+	hasSigterm          bool              // the SIGTERM being forwarded already reached the whole systemd unit
 }
 
 // event is a message from a subreaper: the result of starting a job, or a state change of its children.
@@ -85,7 +85,8 @@ type event struct {
 	childless      bool
 }
 
-// reap collects the children of this process that have stopped or ended.
+// reap collects the wait statuses of the job's stopped and exited children, including its signal sentinels.
+// It does not block.
 func (f *processTree) reap() {
 	for _, o := range f.observers() {
 		if o.Sentinel != nil {
@@ -100,7 +101,7 @@ func (f *processTree) reap() {
 			if err == syscall.EINTR {
 				continue
 			}
-			if err != nil && f.status == nil { // another part of the program has reaped it
+			if err != nil && f.status == nil { // other code in this program has reaped the main process, so assume exit code 255
 				pid, status = f.mainPID, syscall.WaitStatus(0xff<<8)
 			}
 			if pid == f.mainPID {
@@ -131,8 +132,8 @@ func (f *processTree) recordMainStatus(status syscall.WaitStatus) {
 // anyChild makes wait4 wait for any child.
 const anyChild = -1
 
-// reapable returns the children to wait for. Outside a watchdog, other parts of the program have children
-// too.
+// waitTargets returns the PIDs to pass to wait4. A watchdog waits for any child, unless a subreaper does the
+// reaping. Outside a watchdog only the job's processes may be reaped, because other code has children too.
 func (f *processTree) reapable() []int {
 	switch {
 	case f.subreaper != nil:
@@ -152,7 +153,8 @@ func (f *processTree) reapLeader() {
 	}
 }
 
-// inGroup reports whether p is in the command's group. A command such as timeout or setsid makes one of its own.
+// inGroup reports whether p is in the command's process group. That includes a new group that the main
+// process has created, as timeout(1) and setsid(1) do.
 func (f *processTree) inGroup(p Process) bool {
 	return p.Group == f.group || p.Group == f.mainPID || slices.Contains(f.unreported, p.Group)
 }
@@ -172,7 +174,7 @@ func (f *processTree) remaining() shutdown.Remaining {
 		switch {
 		case p.helper != noHelper:
 			helpers = true
-		case p.ended && p.Parent != f.parent(): // a child counts until it is reaped
+		case p.ended && p.Parent != f.parent(): // ignore zombies, except direct children of the job's parent, which are about to be reaped
 			zombies = zombies || f.inGroup(p)
 		default:
 			left.Any = true
@@ -187,7 +189,7 @@ func (f *processTree) remaining() shutdown.Remaining {
 	return left
 }
 
-// parent returns the process that reaps the job.
+// parentPID returns the PID of the job's parent: its subreaper if it has one, or else this process.
 func (f *processTree) parent() int {
 	if f.subreaper != nil {
 		return f.subreaper.pid
@@ -195,8 +197,9 @@ func (f *processTree) parent() int {
 	return os.Getpid()
 }
 
-// liveGroups returns the command's process groups that are not empty. Their leaders are gone once the main
-// process has exited, so a process whose PID equals a group ID means that the ID has been reused.
+// liveGroups returns the IDs of the command's process groups that still have members. On Linux it guards
+// against PID reuse: both groups' leaders are gone once the main process has exited, so a process whose PID
+// equals a group ID must be unrelated to the job.
 func (f *processTree) liveGroups() []int {
 	return slices.DeleteFunc([]int{f.group, f.mainPID}, func(id int) bool {
 		return !groupExists(id) || (adoptsOrphans && f.status != nil && syscall.Kill(id, 0) != syscall.ESRCH)
@@ -211,7 +214,8 @@ func (f *processTree) processes() []Process {
 	return slices.DeleteFunc(f.members(), func(p Process) bool { return f.status != nil && f.observerOf(p.PID) != nil })
 }
 
-// living returns the processes of a target, parents before their children.
+// liveProcesses returns the live processes that match the target, parents before children. It omits the
+// helper processes of a nested zooctl.
 func (f *processTree) living(to shutdown.Target) []Process {
 	return slices.DeleteFunc(f.processes(), func(p Process) bool { return p.ended || p.helper != noHelper || !f.selects(to, p) })
 }
@@ -237,9 +241,11 @@ func (f *processTree) names(to shutdown.Target) (names []string) {
 	return names
 }
 
-// signal sends a signal and returns the processes for which permission was denied for the first time. Where
-// possible it signals a whole process group. That also reaches a child that is being forked, and a script
-// cannot see its child exit before it receives the signal itself.
+// signal sends a signal to the selected processes. It returns the labels of those that it may not terminate,
+// each only once per job.
+//
+// Where possible it signals a whole process group with one call. That also reaches a child that is being
+// forked, and keeps a script from seeing its child die, and continuing, before it is signalled itself.
 func (f *processTree) signal(send shutdown.Send) (refused []string) {
 	if f.terminated == nil {
 		f.terminated, f.refused = map[identity]bool{}, map[identity]bool{}
@@ -297,7 +303,7 @@ func (f *processTree) targets(send shutdown.Send, members []Process) (targets []
 			f.terminated[p.identity()] = f.terminated[p.identity()] || send.Signal == syscall.SIGTERM
 		}
 	}
-	for _, group := range append(spared, 0) { // 0 is unknown
+	for _, group := range append(spared, 0) { // group 0 means that the group is unknown
 		delete(wholeGroups, group)
 	}
 	return targets, wholeGroups
@@ -312,5 +318,6 @@ func deliver(pid int, s syscall.Signal) {
 	}
 }
 
-// wholeGroup stands for the processes of a group where they cannot be listed.
+// groupAsProcess returns a pseudo-process that represents a whole process group, for systems on which the
+// members cannot be listed. Its PID is negative, as kill(2) expects for a group.
 func wholeGroup(id int) Process { return Process{PID: -id, Group: id, Name: "process group"} }

@@ -81,7 +81,7 @@ func helperOf(p Process) helper {
 // IsWatchdog reports whether p is a watchdog, or a fork of one that has not called exec.
 func IsWatchdog(p Process) bool {
 	line := readProc(p.PID, "cmdline")
-	if len(line) == 0 { // it is exiting
+	if len(line) == 0 { // cmdline is empty while a process exits
 		return p.Name == processName
 	}
 	words := splitAt(line, 0)
@@ -119,7 +119,8 @@ func scannedChildren() func(pid int) []int {
 	return func(pid int) []int { return children[pid] }
 }
 
-// Inspect returns the state of a process. /proc may hide those of other users.
+// Inspect returns the state of a process. If /proc hides the process, as it may for other users, only the PID
+// and the process group are known.
 func Inspect(pid int) (p Process, exists bool) {
 	if p, ok := parseStat(readProc(pid, "stat")); ok {
 		return p, true
@@ -136,7 +137,7 @@ func StopsForTerminal(pid int) bool {
 }
 
 func parseStat(text []byte) (p Process, ok bool) {
-	open, end := -1, -1 // the name may hold parentheses itself
+	open, end := -1, -1 // the name is in parentheses, and may itself contain parentheses
 	for i, b := range text {
 		if b == '(' && open < 0 {
 			open = i
@@ -153,7 +154,7 @@ func parseStat(text []byte) (p Process, ok bool) {
 		return p, false
 	}
 	field := func(i int) uint64 {
-		n, _ := strconv.ParseUint(fields[i], 10, 64) // a process that is being reaped has -1 in some
+		n, _ := strconv.ParseUint(fields[i], 10, 64) // some fields are -1 while a process is being reaped; they become 0
 		return n
 	}
 	p = Process{Name: string(text[open+1 : end]), State: fields[state][0], Parent: int(field(parent)), Group: int(field(group))}
@@ -171,7 +172,8 @@ func isInOwnUnit(pid int) bool {
 	return isWithin(readProc(pid, "cgroup"), readProc(os.Getpid(), "cgroup"))
 }
 
-// isWithin reports whether, in each hierarchy of outer, inner has the same control group or one below it.
+// isWithinCgroups compares two /proc/PID/cgroup files. It reports whether, for every cgroup in outer, inner
+// lists the same cgroup or a descendant.
 func isWithin(inner, outer []byte) bool {
 	groups := splitAt(inner, '\n')
 	for _, top := range splitAt(outer, '\n') {
@@ -185,7 +187,7 @@ func isWithin(inner, outer []byte) bool {
 	return true
 }
 
-// Environ returns the environment with which a process has started, or nothing.
+// Environ returns a process's initial environment, or nil if it cannot be read.
 func Environ(pid int) []string { return splitAt(readProc(pid, "environ"), 0) }
 
 // hasProc reports whether /proc is mounted and belongs to this program's PID namespace.
@@ -199,7 +201,7 @@ func readProc(pid int, name string) []byte {
 	if !hasProc() {
 		return nil
 	}
-	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have ended
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/" + name) // the process may have exited
 	return text
 }
 
@@ -223,7 +225,8 @@ func numbers(words []string) (all []int) {
 	return all
 }
 
-// splitAt returns the words between separators.
+// splitFields splits text at separator and drops empty fields. This package cannot import strings or bytes;
+// see the package comment.
 func splitAt(text []byte, separator byte) (words []string) {
 	start := 0
 	for i := range len(text) + 1 {

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner/internal/shutdown"
 )
 
-// observer keeps a signal sentinel running for a job.
+// observer tracks one of a job's signal sentinels: an idle process that reveals which signals the job
+// receives. Most signals terminate the sentinel, so it is restarted for as long as it is wanted.
 type observer struct {
 	*sentinel.Sentinel // nil while none is running
 
@@ -34,7 +35,8 @@ func (f *processTree) maintainSentinels() {
 	if f.terminal.Sentinel != nil && (f.status != nil || f.terminal.group != f.commandGroup()) {
 		f.terminal.Dismiss()
 	}
-	// systemd may terminate the main process before it signals the sentinel and the rest of the job.
+	// Keep the unit sentinel until the whole job has exited, because systemd may terminate the main process
+	// before it signals the sentinel and the other processes.
 	if f.unit.Sentinel != nil && f.status != nil && len(f.living(shutdown.Everyone)) == 0 {
 		f.unit.Dismiss()
 	}
@@ -44,7 +46,7 @@ func (f *processTree) maintainSentinels() {
 		}
 		options := sentinel.Options{Group: sentinel.OwnSession, Env: f.env}
 		if o == &f.terminal {
-			if options.Group = f.commandGroup(); f.roots == nil { // only a watchdog is small enough to fork
+			if options.Group = f.commandGroup(); f.roots == nil { // fork without exec only in a watchdog, which uses little memory
 				options.ForkName = processName
 			}
 		}
@@ -64,12 +66,14 @@ func (f *processTree) commandGroup() int {
 
 // recordSentinel records that a sentinel has seen signal s or has exited.
 func (f *processTree) recordSentinel(o *observer, s syscall.Signal, exited bool) {
-	// A job's 'kill 0' is not the stop of a unit, and a signal to the whole unit is not a keypress.
+	// Accept SIGTERM only from the unit sentinel, and other signals only from the terminal sentinel. A job's
+	// 'kill 0' does not mean that systemd is stopping the unit, and a signal to the whole unit is not a
+	// keypress.
 	if s != 0 && (s == syscall.SIGTERM) == (o == &f.unit) {
 		f.seen = append(f.seen, s)
 	}
 	if exited {
-		// A sentinel that failed or was terminated with the job would restart in a loop.
+		// Do not restart a sentinel that failed or was terminated with the job, because that could loop.
 		failed := s == 0 && !o.IsDismissed()
 		o.wanted = o.wanted && !failed && s != syscall.SIGTERM && s != syscall.SIGKILL
 		o.Sentinel = nil

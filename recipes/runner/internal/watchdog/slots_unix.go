@@ -9,17 +9,17 @@ import (
 	"syscall"
 )
 
-// slots tracks the additional links of a watchdog that runs jobs in parallel. Such a watchdog runs no job on
-// its first link.
+// slots tracks the slots of a watchdog that parallel jobs share. Each slot has its own link to the owner, and
+// runs one job at a time. The watchdog's original link then carries only AddSlot requests.
 type slots struct {
 	serving sync.WaitGroup
-	lostJob atomic.Bool // both a job's subreaper and the owner were killed
+	lostJob atomic.Bool // a job may still be running, because both its subreaper and the owner were killed
 }
 
-// serveSlots adds a slot for the first request and for each further one. After the owner's death it waits for the
-// slots, and reports whether each has seen its job end.
+// serveSlots starts a slot for each AddSlot request. After the owner dies, it waits for all slots to finish,
+// and reports whether all their jobs are known to have exited.
 func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
-	leaveOrphansToOwner() // the owner terminates a job whose subreaper is killed
+	leaveOrphansToOwner() // if a subreaper is killed, the owner must adopt its job in order to terminate it
 	var all slots
 	// This goroutine is initialising packages, so it is locked to its thread. On a busy machine each wakeup
 	// may make Go start a thread, which is fatal at the process limit. Another goroutine therefore does the
@@ -36,11 +36,12 @@ func serveSlots(first Request, further <-chan Request) (allJobsEnded bool) {
 
 // add starts serving the link passed in an AddSlot request.
 func (all *slots) add(r Request) {
-	if fd := r.Job.Files[0]; fd >= 0 { // otherwise the owner finds the link closed
+	if fd := r.Job.Files[0]; fd >= 0 { // -1 means that the descriptor was dropped; the owner then reads EOF
 		all.serving.Go(func() { all.serve(openLink(fd)) })
 	}
 }
 
+// serve runs the jobs of one slot until the owner closes the link or dies.
 func (all *slots) serve(link *Link) {
 	requests := receiveAll(link)
 	report, finish := reporter(link)
@@ -68,8 +69,9 @@ func (all *slots) serve(link *Link) {
 	_ = link.Close()
 }
 
-// startInSubreaper starts a job in a slot and returns the result. If the subreaper dies meanwhile, it sets
-// lostJob instead.
+// startInSubreaper starts a job under the slot's subreaper, creating the subreaper if necessary, and returns
+// the report for the owner. If the subreaper dies first, it sets subreaperKilled and the report is
+// meaningless.
 func (s *Supervisor) startInSubreaper(job Job, f *processTree) Report {
 	if s.subreaper != nil && !(s.subreaper.isAlive() && s.subreaper.hasRoomFor(job)) {
 		s.stopSubreaper()

@@ -84,7 +84,7 @@ func startSubreaper(job Job) (*subreaper, error) {
 // and restores it only for an exec, so this function attempts an exec that is bound to fail.
 var jobsFileLimit = sync.OnceValue(func() (original syscall.Rlimit) {
 	var raised syscall.Rlimit
-	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &raised) // the resource exists
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &raised) // cannot fail for a valid resource
 	_ = syscall.Exec("", []string{""}, nil)
 	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &original)
 	_ = syscall.Setrlimit(syscall.RLIMIT_NOFILE, &raised)
@@ -117,7 +117,7 @@ func (k *subreaper) startJob(job Job) {
 	}
 	calls := append(o.job[:0],
 		call{trap: syscall.SYS_CLONE, a: vforkFlags | uintptr(syscall.SIGCHLD)},
-		call{trap: syscall.SYS_SETPGID}, // joinGroup
+		call{trap: syscall.SYS_SETPGID}, // at setpgidIndex; the subreaper fills in the group ID
 		call{trap: syscall.SYS_PRCTL, a: syscall.PR_SET_PDEATHSIG, b: uintptr(syscall.SIGTERM)},
 	)
 	if len(job.Files) > 3 {
@@ -184,7 +184,7 @@ func (k *subreaper) stop() {
 	}
 	_ = syscall.Close(k.writer)
 	_ = k.pipe.Close()
-	for range k.events { // until receive has ended
+	for range k.events { // drain until the receive goroutine exits
 	}
 	_ = syscall.Munmap(k.memory) // cannot fail for a valid mapping
 }

@@ -11,26 +11,27 @@ import (
 // sharedState is the memory that a watchdog shares with a subreaper. The watchdog writes to it only while the
 // subreaper has no job.
 type sharedState struct {
-	watchdogPID, events uintptr // the watchdog's PID, and the pipe to the watchdog
+	watchdogPID, events uintptr // the watchdog's PID, and the write end of the event pipe
 	awaited             uint64  // mask of the signals that the subreaper waits for
 	name                [16]byte
 	pageSize            uintptr
 	fileLimit           syscall.Rlimit
-	pending             uint32   // 1 if job is to start
+	pending             uint32   // set to 1 by the watchdog to request a start, and cleared by the subreaper
 	job                 [12]call // the system calls that start the command, from fork to exec
 
-	// The remaining fields are private to the subreaper.
-	mask   uint64 // signal mask for jobs
-	action [4]uint64
-	leader [2]call
+	// The remaining fields are scratch space for fork and the subreaper.
+	mask   uint64    // signal mask for jobs
+	action [4]uint64 // buffer for a sigaction struct or a signal mask
+	leader [2]call   // clone and exit, which create the zombie group leader
 	status syscall.WaitStatus
 	event  event
 }
 
+// syscallSpec is a system call number with its arguments.
 type call struct{ trap, a, b, c, d uintptr }
 
 const (
-	joinGroup  = 1 // index of setpgid in sharedState.job
+	joinGroup  = 1 // index of the setpgid call in sharedState.startCalls
 	vforkFlags = syscall.CLONE_VM | syscall.CLONE_VFORK
 	setMask    = 2 // SIG_SETMASK
 	maskSize   = 8
@@ -53,7 +54,7 @@ func do(trap, a, b, c, d uintptr) uintptr {
 	return result
 }
 
-// fork starts the subreaper.
+// fork starts the subreaper with all signals blocked. It returns only in the watchdog.
 //
 //go:nosplit
 //go:norace
@@ -69,6 +70,8 @@ func (o *sharedState) fork() (pid uintptr, errno syscall.Errno) {
 	return pid, errno
 }
 
+// prepare initializes a newly forked subreaper.
+//
 //go:nosplit
 //go:norace
 func (o *sharedState) prepare() {
@@ -78,8 +81,9 @@ func (o *sharedState) prepare() {
 	}
 	do(syscall.SYS_PRCTL, setChildSubreaper, 1, 0, 0)
 	do(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&o.name)), 0, 0) // the forking thread may be named zooctl
-	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // so that an outer zooctl recognizes it as a watchdog
-	// A command must not run Go's handlers before its exec.
+	do(syscall.SYS_SETPGID, 0, 0, 0, 0)                                                // lead a process group, so that an ancestor zooctl recognizes this process as a watchdog
+	// Reset all signals that are not ignored to their default action. Otherwise a command could run Go's
+	// signal handlers between unblocking signals and exec.
 	for s := uintptr(1); s <= 8*maskSize; s++ {
 		if do(syscall.SYS_RT_SIGACTION, s, 0, uintptr(unsafe.Pointer(&o.action)), maskSize); o.action[0] != ignored {
 			o.action[0], o.action[1] = 0, 0
@@ -95,7 +99,7 @@ func (o *sharedState) prepare() {
 //go:nosplit
 //go:norace
 func (o *sharedState) dropHeap() {
-	const arenaSize = 64 << 20 // Go reserves its heap in such aligned pieces
+	const arenaSize = 64 << 20 // size and alignment of Go's heap arenas
 	var onStack byte
 	page := uintptr(unsafe.Pointer(&onStack)) &^ (o.pageSize - 1)
 	arena, low, high := page&^(arenaSize-1), page-o.pageSize, page+2*o.pageSize
@@ -125,7 +129,8 @@ func (o *sharedState) serve() {
 	}
 }
 
-// start starts a command in a new group, which it does not lead: see deadLeader.
+// start starts the requested command in a new process group, and sends the result to the watchdog. The group
+// leader is a separate process that exits at once; see newGroupWithZombieLeader for the reason.
 //
 //go:nosplit
 //go:norace
@@ -147,17 +152,19 @@ func (o *sharedState) start() {
 	do(syscall.SYS_WRITE, o.events, uintptr(unsafe.Pointer(e)), unsafe.Sizeof(*e), 0)
 }
 
-// vfork makes the first call, a clone, and has the child make those after it, up to an exec or an exit. It returns the
-// child or 0, and sets event.errno.
+// vfork executes an array of system calls that begins at first, which must be a clone. The child executes the
+// remaining calls, up to an exec or an exit. vfork returns the child's PID, or 0 if the clone failed. It stores
+// the error of any failed call in o.event.errno.
 //
-// The child runs on the subreaper's stack, while the subreaper waits in the clone. One statement makes all calls, so the
-// child leaves the same return addresses there that the subreaper needs.
+// The child runs on the subreaper's stack, while the subreaper waits in the clone. All system calls are made
+// from a single call site, so the child overwrites the return addresses on that stack only with identical
+// values.
 //
 //go:nosplit
 //go:norace
 //go:nocheckptr
 func (o *sharedState) vfork(first *call) uintptr {
-	const maxChildResult = 2 // the largest result in the child, from dup3 for stderr; larger values are PIDs
+	const maxChildResult = 2 // no call in the child returns more (dup3 to stderr returns 2), so a larger result is the PID from clone
 	o.event.errno = 0
 	for c := first; ; {
 		switch result, errno := raw(c.trap, c.a, c.b, c.c, c.d); {
@@ -174,7 +181,7 @@ func (o *sharedState) vfork(first *call) uintptr {
 	}
 }
 
-// reap reaps exited children, and reports when the main process changes state or none is left.
+// reap reaps exited children, and reports when the main process changes state or no child is left.
 //
 //go:nosplit
 //go:norace

@@ -21,8 +21,9 @@ const (
 	maxPoll = 250 * time.Millisecond
 )
 
-// Supervisor runs one job at a time. In a watchdog, every child of the process, or of the supervisor's
-// subreaper, belongs to the job.
+// Supervisor starts, monitors and terminates one job at a time, as its owner requests. It runs either in a
+// watchdog process or in the owner's own process. In a watchdog, every child of the job's parent, apart from
+// signal sentinels, is assumed to belong to the job.
 type Supervisor struct {
 	requests      <-chan Request // closed when the owner has died
 	report        func(Report)
@@ -34,7 +35,7 @@ type Supervisor struct {
 	subreaper *subreaper // reused between jobs
 	lostJob   bool       // the job's subreaper was killed
 
-	sigtermSeen time.Duration // when SIGTERM last killed this job's signal sentinel
+	sigtermSeen time.Duration // when SIGTERM killed the job's unit sentinel (see ObserveUnit), or 0
 }
 
 // NewSupervisor returns a supervisor. In a watchdog, roots is nil. Elsewhere roots returns the children of
@@ -49,7 +50,7 @@ func NewSupervisor(requests <-chan Request, report func(Report), roots func() []
 	return s
 }
 
-// Close frees the supervisor.
+// Close removes the supervisor's signal handlers and kills its subreaper, if any.
 func (s *Supervisor) Close() {
 	signal.Stop(s.sigchld)
 	signal.Stop(s.outerShutdown)
@@ -58,10 +59,11 @@ func (s *Supervisor) Close() {
 
 func (s *Supervisor) inWatchdog() bool { return s.roots == nil }
 
-// Run starts a job, and returns when it is over. The goroutine's thread must not end: Linux
-// sends the parent-death signal when the thread that forked ends (golang.org/issue/27505).
+// Run starts a job, and returns when the job is over or its subreaper has been killed. Unless the job runs in
+// a slot, the calling goroutine's thread must outlive the job: Linux sends the parent-death signal when the
+// forking thread exits (golang.org/issue/27505).
 func (s *Supervisor) Run(job Job, lease shutdown.Lease) {
-	for range len(s.outerShutdown) { // it was meant for an earlier job
+	for range len(s.outerShutdown) { // discard a signal that was meant for an earlier job
 		<-s.outerShutdown
 	}
 	s.sigtermSeen = 0
@@ -95,7 +97,7 @@ func (s *Supervisor) TerminateOrphans(group int, requested time.Time, rules shut
 	s.supervise(f, m)
 }
 
-// start starts a job and returns a Started, Failed or Unfit report.
+// start starts a job and returns a Started, StartFailed or OutOfResources report.
 func (s *Supervisor) start(job Job, f *processTree) Report {
 	if s.inWatchdog() {
 		defer closeAll(job.Files)
@@ -115,7 +117,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	}
 	dieWithParent(attr.Sys, syscall.SIGKILL)
 	if s.inWatchdog() {
-		dieWithParent(attr.Sys, syscall.SIGTERM) // the owner terminates the remaining processes
+		dieWithParent(attr.Sys, syscall.SIGTERM) // SIGTERM suffices: if the watchdog dies, the owner terminates the whole job
 		if f.leader = deadLeader(); f.leader > 0 {
 			f.group, attr.Sys.Pgid = f.leader, f.leader
 			f.maintainSentinels()
@@ -124,7 +126,7 @@ func (s *Supervisor) start(job Job, f *processTree) Report {
 	var err error
 	f.mainPID, err = syscall.ForkExec(job.Path, job.Argv, attr)
 	f.group = cmp.Or(f.leader, f.mainPID)
-	if err != nil || !job.Terminal { // otherwise keep the group: an interactive shell leaves it, but gives it the terminal on exit
+	if err != nil || !job.Terminal { // with a terminal the group must stay alive: an interactive shell leaves it, but moves it back to the foreground on exit
 		f.reapLeader()
 	}
 	if err != nil {
@@ -140,10 +142,12 @@ func failure(kind ReportKind, err error) Report {
 
 func closeAll(fds []int) {
 	for _, fd := range fds {
-		_ = syscall.Close(fd) // nothing was written
+		_ = syscall.Close(fd) // there is no buffered data to lose
 	}
 }
 
+// supervise is the event loop for a running job. It feeds requests and process events to the shutdown state
+// machine and carries out its decisions, until the job is over or its subreaper is killed.
 func (s *Supervisor) supervise(f *processTree, m *shutdown.Machine) {
 	requests := s.requests
 	timer := time.NewTimer(time.Hour)
@@ -219,8 +223,9 @@ func (s *Supervisor) apply(f *processTree, m *shutdown.Machine, r Request) {
 // process first and then the others.
 const unitStopDelay = 50 * time.Millisecond
 
-// jobGetsSigtermToo uses the signal sentinel to determine whether the sender of the owner's SIGTERM also
-// signalled the job.
+// jobGetsSigtermToo reports whether the sender of the owner's SIGTERM also signalled the job, as systemd does
+// when it stops a unit. In that case, forwarding the signal would deliver it twice. It waits briefly to see
+// whether SIGTERM kills the unit sentinel.
 func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) bool {
 	began := Now()
 	end := began + leasetime.DuplicateSignalWindow
@@ -231,7 +236,7 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 		if f.unit.Sentinel == nil || Now() >= end {
 			return false
 		}
-		if Now() >= began+unitStopDelay { // on a busy machine, only the sentinel's exit status is conclusive
+		if Now() >= began+unitStopDelay { // on a busy machine the signal may still be pending, so make the sentinel exit and check its status
 			f.unit.Dismiss()
 		}
 		time.Sleep(time.Millisecond)
@@ -241,7 +246,8 @@ func (s *Supervisor) jobGetsSigtermToo(f *processTree, lease shutdown.Lease) boo
 	return true
 }
 
-// reportSignals reports the terminal signals that the job received.
+// reportSignals sends the owner the terminal signals that the job has received. For SIGTERM it only records
+// the time.
 func (s *Supervisor) reportSignals(f *processTree) {
 	for _, seen := range f.seen {
 		switch seen {
@@ -266,7 +272,7 @@ func (s *Supervisor) reportChanges(f *processTree, m *shutdown.Machine) {
 		diedOf = f.status.Signal()
 	}
 	m.MainExited(Now(), diedOf)
-	if !f.childless { // otherwise Over follows at once
+	if !f.childless { // otherwise the JobDone report follows at once and carries the status
 		s.report(Report{Kind: MainExited, Status: *f.status})
 	}
 }

@@ -25,7 +25,8 @@ func Now() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-// becomeWatchdog makes this process the parent of its orphaned descendants, and gives it its name.
+// becomeWatchdog makes this process a child subreaper, so that it adopts its orphaned descendants, and sets
+// its process name.
 func becomeWatchdog() {
 	_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0) // supported since Linux 3.4
 	name := []byte(processName + "\x00")
@@ -47,6 +48,7 @@ func deadLeader() int {
 	return leader
 }
 
+// reapClone waits for a child to exit, even if the child was cloned without an exit signal.
 func reapClone(pid int) {
 	for {
 		if _, err := syscall.Wait4(pid, nil, syscall.WALL, nil); err != syscall.EINTR {
@@ -55,8 +57,9 @@ func reapClone(pid int) {
 	}
 }
 
-// forkAndExit returns a child that exits at once, or 0. It sends no SIGCHLD, which hides it from
-// an ordinary wait. The child has none of Go's other threads, so it must not enter the runtime.
+// forkAndExit forks a child that exits at once, and returns its PID or 0. The child is cloned without an exit
+// signal, so wait4 ignores it by default. The child has none of Go's other threads, so it must not enter the
+// runtime.
 //
 //go:nosplit
 //go:norace

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Only on Linux can a process other than PID 1 adopt orphans. Elsewhere a job is its process group.
+// Adopting orphans is implemented only on Linux. On other systems, a job consists of its process group.
 const (
 	adoptsOrphans = false
 	noSigpipe     = 0
@@ -29,7 +29,8 @@ func becomeWatchdog() {}
 
 func dieWithParent(*syscall.SysProcAttr, syscall.Signal) {}
 
-// deadLeader returns 0, so the command leads its process group and cannot leave it with setsid.
+// newGroupWithZombieLeader returns 0 (no group) on this system. The command then leads its own process group,
+// and cannot leave it with setsid.
 func deadLeader() int { return 0 }
 
 func reapClone(int) {}

@@ -16,11 +16,11 @@ func (f *processTree) returnTerminal() {
 		return
 	}
 	defer closeAll([]int{tty})
-	signal.Ignore(syscall.SIGTTOU) // the watchdog is in the background, and no further job can inherit this
+	signal.Ignore(syscall.SIGTTOU) // needed to change the terminal from the background; no later job can inherit the ignored signal
 	group := foregroundGroup(tty)
 	ofJob := group == f.group || group == f.mainPID || slices.ContainsFunc(f.members(), func(p Process) bool { return p.Group == group })
 	if ofJob && setForegroundGroup(tty, f.ownerGroup) {
 		restoreModes(tty, f.modes)
-		_ = syscall.Kill(-f.ownerGroup, syscall.SIGCONT) // the caller may already have tried to read
+		_ = syscall.Kill(-f.ownerGroup, syscall.SIGCONT) // the owner's caller may already have been suspended by a read
 	}
 }

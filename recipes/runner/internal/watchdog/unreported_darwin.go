@@ -6,19 +6,20 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// launchd becomes the parent of every orphan.
+// launchdPID is the PID of launchd, which adopts every orphaned process.
 const launchd = 1
 
-// unreportedGroups finds the process group of a job whose watchdog was killed before reporting it. A
-// candidate is in this Unix session, was started after the job was requested, and has no outside parent but
-// launchd. Several groups match if several jobs lost their watchdogs at once.
+// unreportedGroups guesses the process group of a job whose watchdog was killed before reporting it. A group
+// matches if it is in this Unix session, all its members were started after the job was requested, and each
+// member's parent is either launchd or another member. Several groups match if several jobs lost their
+// watchdogs at once.
 func unreportedGroups(requested time.Time) (groups []int) {
-	all, _ := unix.SysctlKinfoProcSlice("kern.proc.all") // without the list nothing can be done
+	all, _ := unix.SysctlKinfoProcSlice("kern.proc.all") // on error, no groups are found
 	groupOf := make(map[int32]int32, len(all))
 	for _, p := range all {
 		groupOf[p.Proc.P_pid] = p.Eproc.Pgid
 	}
-	session, _ := unix.Getsid(0) // it fails only for another process
+	session, _ := unix.Getsid(0) // cannot fail for the calling process
 	fits := map[int32]bool{}
 	for _, p := range all {
 		if its, err := unix.Getsid(int(p.Proc.P_pid)); err != nil || its != session {

@@ -4,5 +4,6 @@ package watchdog
 
 import "time"
 
-// unreportedGroups returns nil. On Linux, the owner adopts a job whose watchdog was killed.
+// unreportedGroups returns nil. Only on macOS does it search for a job whose watchdog was killed during
+// startup. Linux needs no search, because the job's processes become children of the watchdog's owner.
 func unreportedGroups(time.Time) []int { return nil }
