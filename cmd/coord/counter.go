@@ -65,7 +65,7 @@ type formatValue counter.Format
 // Set parses s.
 func (f *formatValue) Set(s string) error {
 	if !slices.Contains(counter.Formats(), counter.Format(s)) {
-		return fmt.Errorf("none of %v", counter.Formats())
+		return fmt.Errorf("must be one of %v", counter.Formats())
 	}
 	*f = formatValue(s)
 	return nil

@@ -77,7 +77,7 @@ func checkInheritedLocks(a *cli.App, cmd *cobra.Command) error {
 		if !held {
 			return lockLost(cmd, path, lease.ErrDeleted)
 		}
-		a.Notice(path + " is held by the zooctl that started this script, and ends it if the lock is lost")
+		a.Notice(path + " is held by the zooctl that started this script, which terminates the script if the lock is lost")
 	}
 	return nil
 }

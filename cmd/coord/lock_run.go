@@ -43,7 +43,7 @@ Exit codes:
 			return err
 		}
 		if shared && (lock.Terms.Once || lock.Terms.OncePer > 0 || lock.Terms.Delay > 0) {
-			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which are for one holder at a time")
+			return cli.UsageErrorf(cmd, "--shared excludes --once, --once-per and --lock-delay, which require an exclusive lock")
 		}
 		if lock.Terms.Once && cmd.Flags().Changed("once-per") {
 			return cli.UsageErrorf(cmd, "--once and --once-per exclude each other")
@@ -87,7 +87,7 @@ func checkTimeAfterTry(a *cli.App, cmd *cobra.Command, paths []string) error {
 			break
 		}
 		if _, err := config.ParseDuration(t.Value); try.Word != "" && t.Kind == token.Argument && (err == nil || token.IsNumber(t.Value)) {
-			reason := fmt.Sprintf("%s takes no number: '-w %[2]s' waits that long, and ./%[2]s is the lock of that name", try.Name, t.Value)
+			reason := fmt.Sprintf("%s takes no number: '-w %[2]s' sets a timeout, and ./%[2]s specifies a lock with that name", try.Name, t.Value)
 			if try.Word == "-n" && afterPath && token.IsNumber(t.Value) {
 				return cli.UsageErrorf(cmd, "%s", reason)
 			}

@@ -34,7 +34,7 @@ If the ID has none, zooctl says so and exits with 0. So a machine can run this a
 					return err
 				}
 				if !p.Changed {
-					a.Notice(p.ID + " has no permit of " + p.Path)
+					a.Notice(p.ID + " has no permit for the semaphore " + p.Path)
 				}
 				return a.Print(render.Silent{Value: p})
 			})

@@ -31,7 +31,7 @@ Exit codes:
 		Annotations: spec.Writes(spec.Znode, spec.Program, spec.OnlyHolds, spec.Topic("fencing")),
 	}, 1, func(cmd *cobra.Command, paths, argv []string) error {
 		if permits < 1 {
-			return cli.UsageErrorf(cmd, "--permits N is missing, or less than 1")
+			return cli.UsageErrorf(cmd, "--permits N is required and must be at least 1")
 		}
 		permit.Resource = holding.Permit(permits)
 		return permit.run(a, cmd, paths, argv, permit.Run)

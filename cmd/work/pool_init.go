@@ -28,7 +28,7 @@ Only the settings that you give change. Existing tasks keep their number of trie
 		Annotations: spec.Writes(spec.Znode),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if s.Tries < 1 || s.Output < 1 || s.Output > pool.MaxOutput {
-				return cli.UsageErrorf(cmd, "--tries must be above 0, and --keep from 1 to %d", pool.MaxOutput)
+				return cli.UsageErrorf(cmd, "--tries must be at least 1, and --keep must be between 1 and %d", pool.MaxOutput)
 			}
 			path, given := a.Path(args[0]), s
 			if !cmd.Flags().Changed("tries") {

@@ -35,7 +35,7 @@ keys again.`,
 			case err != nil:
 				return err
 			case argv == nil || len(args) < 2:
-				return cli.UsageErrorf(cmd, "want PATH KEY… -- CMD [ARG…]")
+				return cli.UsageErrorf(cmd, "specify a path, at least one key and a command: PATH KEY… -- CMD [ARG…]")
 			case cmd.Flags().Changed("name"):
 				if err := cli.CheckName(cmd, "--name", opts.Name, func(string) {}); err != nil {
 					return err

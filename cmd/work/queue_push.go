@@ -54,14 +54,14 @@ for thousands of small items.`,
 				return cli.UsageErrorf(cmd, "--lines and -0 exclude each other")
 			}
 			if many.enabled() && opts.ID != "" {
-				return cli.UsageErrorf(cmd, "--id is for one item, --lines and -0 are for many")
+				return cli.UsageErrorf(cmd, "--id cannot be used with --lines or -0")
 			}
 			if cmd.Flags().Changed("id") && opts.ID == "" {
 				a.Notice("--id is empty, so this push is not deduplicated; check the variable, or leave --id out")
 			}
 			if many.enabled() {
 				if v.File != "" || (len(args) == 2 && args[1] != "-") {
-					return cli.UsageErrorf(cmd, "--lines and -0 take the items from stdin")
+					return cli.UsageErrorf(cmd, "--lines and -0 read stdin, and cannot be used with VALUE or --file")
 				}
 				return hintIfInDoubt(cmd, path, pushMany(a, cmd, path, flags, opts, many), listItems)
 			}

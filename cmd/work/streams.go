@@ -32,6 +32,6 @@ func checkStreams(cmd *cobra.Command, s runner.Streams) error {
 func warnOfFFmpegStdin(a *cli.App, argv []string, placeholder string, s runner.Streams) {
 	usesStdinOtherwise := func(arg string) bool { return arg == "-nostdin" || arg == "pipe:" || arg == "pipe:0" }
 	if placeholder != "" && !s.NoStdin && filepath.Base(argv[0]) == "ffmpeg" && !slices.ContainsFunc(argv, usesStdinOtherwise) {
-		a.Notice("ffmpeg reads the item on stdin as keys, and stops early at a q; add --no-stdin before --")
+		a.Notice("ffmpeg reads the item on stdin as keyboard commands, and quits early if it contains a q; add --no-stdin before --")
 	}
 }

@@ -89,10 +89,10 @@ func (c Command) CheckPlaceholder(placeholder string) error {
 		}
 		found = true
 		if name := windowsShell(c.Argv[:i]); name != "" {
-			return fmt.Errorf("%s is part of a line for %s, which would execute what an item contains: give it to a batch file, or to a script after -File", placeholder, name)
+			return fmt.Errorf("%s is part of a command line for %s, which would execute the item as code: pass it to a batch file, or to a script after -File", placeholder, name)
 		}
 		if option := c.Argv[i-1]; shell && strings.HasPrefix(option, "-") && !strings.HasPrefix(option, "--") && strings.HasSuffix(option, "c") {
-			return fmt.Errorf(`%s is part of a shell script, which would execute what an item contains: use "$%s" there`, placeholder, EnvItem)
+			return fmt.Errorf(`%s is part of a shell script, which would execute the item as code: use "$%s" there`, placeholder, EnvItem)
 		}
 	}
 	if !found && len(c.Argv) == 1 && strings.Contains(c.Argv[0], placeholder) {

@@ -69,7 +69,7 @@ func (r *run) serveJob() {
 func (r *run) reportJobWaiting() {
 	if !r.waitReported {
 		r.waitReported = true
-		r.message("the command is stopped: it wants the terminal, and this program runs in the background")
+		r.message("the command is stopped: it wants the terminal, but zooctl is running in the background")
 	}
 }
 

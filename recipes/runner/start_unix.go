@@ -83,7 +83,7 @@ func (r *run) launch(job watchdog.Job) error {
 	return r.launchDirectly(job)
 }
 
-var errNoRoom = errors.New("the limit of processes leaves no room for it")
+var errNoRoom = errors.New("the limit of processes is too low to start one")
 
 // isAtProcessLimit reports whether the process limit kept a job from starting. A watchdog that cannot create
 // a thread exits without reporting why.

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-const notSuspended = "not stopped: a stopped command would lose its lock"
+const notSuspended = "not stopped: Ctrl-Z is ignored because a suspended command would lose its lock"
 
 var (
 	leasedJobs     atomic.Int32 // number of jobs under a lease; their leases would expire if this program were suspended

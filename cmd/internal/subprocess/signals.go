@@ -188,7 +188,7 @@ func (s *Signals) TwoSteps(parent context.Context, onMessage func(string)) (ctx,
 				}
 			case <-same:
 				same = nil
-				onMessage("the worker finishes the items in progress; another signal ends them")
+				onMessage("shutting down after the running commands finish; another signal ends them")
 			}
 		}
 	}()

@@ -19,7 +19,7 @@ import (
 )
 
 // ErrExited means that a server exited before it was ready.
-var ErrExited = errors.New("the server has ended")
+var ErrExited = errors.New("the server exited before it was ready")
 
 // Server is one ZooKeeper server. Dir contains zoo.cfg, server.log and the dataDir "data".
 type Server struct {

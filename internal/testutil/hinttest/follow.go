@@ -31,7 +31,7 @@ func Find(step, output string) (Step, error) {
 	hint, ok := byName[name]
 	command, err := strconv.Atoi(cmp.Or(number, "1"))
 	if !ok || err != nil || command < 1 || command > steps(hint) {
-		return Step{}, fmt.Errorf("no constant of the type hints.Hint has the step %s", step)
+		return Step{}, fmt.Errorf("unknown hint step %s: no such hints.Hint constant or command number", step)
 	}
 	return find(hint, command, output)
 }
@@ -116,7 +116,7 @@ func (s Step) Filled(words ...string) (string, error) {
 	}
 	for _, name := range s.blanks {
 		if _, ok := given[name]; !ok {
-			return "", fmt.Errorf("%s: the user has to know %s; print its value, or give %[2]s=VALUE", s.Line, name)
+			return "", fmt.Errorf("%s: placeholder %s has no value; print the value in the hint, or pass %[2]s=VALUE", s.Line, name)
 		}
 	}
 	return blank.ReplaceAllStringFunc(s.Line, func(word string) string {

@@ -59,7 +59,7 @@ func (r *Realm) StartKCM(t testing.TB) {
 	socket := filepath.Join(dir, ".heim_org.h5l.kcm-socket")
 	for deadline := time.Now().Add(time.Minute); !listens(socket); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatal("the KCM daemon does not start")
+			t.Fatal("the KCM daemon did not start within a minute")
 		}
 	}
 	config, err := os.ReadFile(r.Config)

@@ -58,7 +58,7 @@ func (r *Realm) start() {
 			return
 		}
 	}
-	r.t.Fatalf("the KDC does not start:\n%s", r.Log())
+	r.t.Fatalf("the KDC did not start:\n%s", r.Log())
 }
 
 // startMu serializes KDC startup. Otherwise two KDCs could choose the same free port, and both would bind it
@@ -118,7 +118,7 @@ func (r *Realm) listen() bool {
 		case <-ended:
 			return false
 		case <-timeout:
-			r.t.Fatalf("the KDC does not start:\n%s", r.Log())
+			r.t.Fatalf("the KDC did not start:\n%s", r.Log())
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
