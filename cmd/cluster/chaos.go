@@ -25,10 +25,12 @@ import (
 // randomSeed is the value that --chaos gets when no seed is given. Help shows it as --chaos[=SEED].
 const randomSeed = "SEED"
 
-// shownEvents is the number of most recent events that a report prints. chaos.log contains all events.
+// maxShownEvents is the number of recent faults and elections that printChaosReport prints. The file
+// chaos.log contains all of them.
 const shownEvents = 60
 
-// chaosFlag is --chaos[=SEED].
+// chaosFlag implements the --chaos[=SEED] flag of 'cluster run', which injects random server faults while the
+// user's command runs.
 type chaosFlag struct {
 	on   bool
 	seed uint64
@@ -72,7 +74,8 @@ func (f *chaosFlag) withSeed(env []string) []string {
 	return append(env, fault.SeedVariable+"="+f.String())
 }
 
-// start starts the faults, and returns a function that stops them. The report is nil without --chaos.
+// start injects faults into c in the background. The returned function stops the injection and returns its
+// report, or nil if --chaos was not given.
 func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Cluster, status localcluster.Status) (stop func() *chaos.Report) {
 	if !f.on {
 		return func() *chaos.Report { return nil }
@@ -94,8 +97,9 @@ func (f *chaosFlag) start(ctx context.Context, a *cli.App, c *localcluster.Clust
 	}
 }
 
-// showChaos prints the faults and elections that occurred during a failed command. It also writes them to
-// chaos.log in the directory logs, unless logs is empty.
+// printChaosReport prints the faults and elections that occurred during a failed command, followed by
+// reproLine, the shell command that reproduces them. If logDir is not empty, it also writes the events to
+// chaos.log in that directory.
 func showChaos(a *cli.App, report *chaos.Report, logs, repeat string) {
 	var lines []string
 	for _, e := range report.Events {

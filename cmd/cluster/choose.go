@@ -24,7 +24,7 @@ const (
 	listSessions       hints.Hint = "`zooctl --cluster {name} sessions` lists the sessions"
 )
 
-// choice is the cluster that a command line selects.
+// clusterSelection identifies the local cluster that a command should act on.
 type choice struct {
 	name string
 	// guessReason, if not empty, explains why name is only a guess. A guess is enough to start or show a
@@ -32,8 +32,9 @@ type choice struct {
 	guessReason string
 }
 
-// choose returns the cluster that the command line selects. That is the cluster given by name; or the cluster
-// that runs the servers from --servers, the environment or a context; or the current cluster.
+// selectCluster returns the local cluster that a command should act on. A name in args takes precedence.
+// Otherwise the cluster is derived from the ensemble that the flags, the environment or the saved default
+// select. If that ensemble is not a local cluster, the result is a guess, or an error if a flag selected it.
 func choose(a *cli.App, args []string) (choice, error) {
 	if len(args) > 0 && args[0] == "" {
 		return choice{}, &cli.UsageError{Reason: "the cluster name must not be empty"}
@@ -67,6 +68,8 @@ func hasEmptyClusterVariable(a *cli.App) bool {
 	return set && name == "" && others == "" && a.Line.Ensemble.Count() == 0 && !a.Shell.Interactive
 }
 
+// selectClusterByContext returns the local cluster that corresponds to a context (a named set of connection
+// settings).
 func chooseByContext(a *cli.App, name string) (choice, error) {
 	if named, _ := a.NamedEnsemble(name); named.Cluster != "" {
 		return choice{name: named.Cluster}, nil
@@ -82,13 +85,15 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	case cluster == "":
 		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " is in use, and is not a local cluster"}, nil
 	case cluster != localcluster.DefaultName:
-		// Scripts rely on up, status, env and logs meaning dev here, so "down; up" must not delete another cluster.
+		// Scripts rely on up, status, env and logs using the default cluster "dev" in this case. If down used
+		// the context's cluster instead, "down; up" would delete one cluster and start another.
 		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " has the servers of cluster " + cluster + ", but you may mean dev"}, nil
 	}
 	return choice{name: cluster}, nil
 }
 
-// clusterWithServers returns the local cluster that has one of the servers, or "".
+// clusterWithServers returns the name of the local cluster that runs any server in the given connection
+// string, or "" if there is none.
 func clusterWithServers(servers string) (string, error) {
 	addrs, _, err := ops.ParseServers(servers)
 	if err != nil {
@@ -113,7 +118,7 @@ func chooseByServers(a *cli.App, servers string) (choice, error) {
 		named = a.Shell.Getenv("ZOOCTL_CLUSTER")
 	}
 	switch {
-	case named != "" && !clusterExists(named): // a newer cluster may have reused its ports
+	case named != "" && !clusterExists(named): // trust the name, because a newer cluster may have reused the deleted cluster's ports
 		return choice{name: named}, nil
 	case name != "":
 		return choice{name: name}, nil
@@ -129,7 +134,8 @@ func clusterExists(name string) bool {
 	return err == nil
 }
 
-// openCluster opens the selected cluster. In a demo shell, the default is the demo's ensemble.
+// openCluster opens the selected cluster. In the shell of 'zooctl demo', the default is the demo's own
+// cluster.
 func openCluster(a *cli.App, args []string) (*localcluster.Cluster, choice, error) {
 	if demo := a.Shell.Demo; demo != nil && len(args) == 0 && a.Line.Ensemble.Count() == 0 {
 		return demo, choice{name: "of the demo"}, nil
@@ -151,8 +157,8 @@ func onCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) err
 	return runOpened(a, cmd, c, chosen.name, err, f)
 }
 
-// onChosenCluster is like onCluster, but fails if the cluster is only a guess. It is for commands that delete
-// a cluster or inject faults.
+// onUnambiguousCluster is like onCluster, but fails if the selected cluster is only a guess. Commands that
+// delete a cluster or inject faults use it to avoid damaging the wrong cluster.
 func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFunc) error {
 	c, chosen, err := openCluster(a, args)
 	if err == nil && chosen.guessReason == "" && len(args) == 0 && c != a.Shell.Demo {
@@ -169,6 +175,8 @@ func onChosenCluster(a *cli.App, cmd *cobra.Command, args []string, f clusterFun
 	return runOpened(a, cmd, c, chosen.name, err, f)
 }
 
+// runClusterFunc runs f on c within --timeout, unless opening the cluster failed with openErr. It adds the
+// command, the cluster name and a hint to any error.
 func runOpened(a *cli.App, cmd *cobra.Command, c *localcluster.Cluster, name string, openErr error, f clusterFunc) error {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()

@@ -70,7 +70,8 @@ func stateOf(s string) render.State {
 	return render.State{Word: s, Bad: true}
 }
 
-// use makes the named cluster the current ensemble, both in this shell and for later invocations.
+// setCurrentCluster makes the named cluster the default ensemble for later invocations. If the command runs
+// in zooctl's shell, it switches that shell to the cluster too.
 func use(a *cli.App, name string) error {
 	if a.Shell.InShell {
 		a.UseEnsemble(cli.Ensemble{Cluster: name})

@@ -50,13 +50,14 @@ string.`,
 	}
 }
 
-// withEnvVariables adds the variables of an ensemble to a view, for '-o env'.
+// withEnvVariables attaches the environment variables that select the cluster to view. They are printed by
+// '-o env'.
 func withEnvVariables(view render.View, s localcluster.Status) render.View {
-	// 'cluster run' does not set this variable, because a command that unsets ZOOCTL_SERVERS expects to reach
-	// the current cluster.
+	// ZOOCTL_CLUSTER is not among the ensembleVariables, because 'cluster run' must not set it: a command in
+	// the run that unsets ZOOCTL_SERVERS expects to reach the user's default cluster.
 	name := render.Variable{Name: "ZOOCTL_CLUSTER", Value: s.Name}
-	// Clear the command line of any enclosing 'cluster run', or a proxy would assume that it started these
-	// servers.
+	// Clear ZOOCTL_RUN_LINE, which an enclosing 'cluster run' may have set. Otherwise 'zooctl proxy' would
+	// assume that these servers belong to that run, and print a wrong reproduction command.
 	noRunLine := render.Variable{Name: runLineVariable}
 	return render.Exported{View: view, Env: append(ensembleVariables(s), noRunLine, name)}
 }
@@ -74,7 +75,8 @@ func ensembleVariables(s localcluster.Status) []render.Variable {
 	return append(env, secureVariables(s)...)
 }
 
-// secureVariables returns the variables with the TLS settings of an ensemble, if it has any.
+// tlsEnvVars returns the environment variables that hold an ensemble's TLS addresses and certificate paths,
+// or nil if it has no TLS ports.
 func secureVariables(s localcluster.Status) []render.Variable {
 	if len(s.Secure) == 0 {
 		return nil

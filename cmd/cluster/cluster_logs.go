@@ -44,8 +44,8 @@ func newClusterLogs(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// selectedServerIDs returns the IDs of the servers that words select. Each word is an ID, "leader",
-// "followers" or "all". No words means all servers.
+// selectedServerIDs returns the IDs of the servers that the arguments in words select. Each argument is an
+// ID, "leader", "followers" or "all". An empty list selects all servers.
 func selectedServerIDs(cmd *cobra.Command, c *localcluster.Cluster, words []string) ([]int, error) {
 	size, err := c.Size()
 	if err != nil {

@@ -72,7 +72,8 @@ true without a quorum too.`,
 				{Name: "engine", Cell: func(s status) any { return cmp.Or(s.Engine, "-") }},
 				{Name: "state", Cell: func(s status) any { return stateOfCluster(s.Status) }},
 				{Name: "servers", Cell: func(s status) any { return cmp.Or(strings.Join(s.Servers, ","), s.Problem) }},
-				// Scripts read the servers as the last field.
+				// Hide the age in piped output unless -o wide is given, because scripts expect the servers in
+				// the last column.
 				{Name: "age", Wide: !a.Terminal, Cell: func(s status) any { return render.Age(s.Created) }},
 			}})
 		},

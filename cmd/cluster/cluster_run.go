@@ -24,8 +24,9 @@ import (
 // shutdownTimeout limits the time to shut down the ensemble after the command exits.
 const shutdownTimeout = 20 * time.Second
 
-// runLineVariable is the environment variable that holds the 'cluster run' command line up to its "--". A
-// proxy inside the run uses it to print a command that reproduces its faults.
+// runLineEnvVar is the environment variable that holds the 'cluster run' command line up to its "--". A
+// 'zooctl proxy' started by the user's command reads it to print a complete command that reproduces the
+// proxy's faults.
 const runLineVariable = "ZOOCTL_RUN_LINE"
 
 func newClusterRun(a *cli.App) *cobra.Command {
@@ -96,6 +97,8 @@ Exit codes:
 	return cmd
 }
 
+// runOnNewEnsemble starts an ensemble, runs argv against it and removes the ensemble. If the command fails,
+// it saves the server logs first.
 func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *chaosFlag, argv []string) error {
 	ctx := cmd.Context()
 	run := cli.Child(a, argv, os.Environ())
@@ -133,7 +136,8 @@ func shutDown(ctx context.Context, c *localcluster.Cluster) error {
 	return c.Down(ctx, false)
 }
 
-// startSeeded is startAttached with the flags --seed and --timeout applied.
+// startSeeded starts an ensemble as startAttached does, and fills it with the initial znodes from --seed. The
+// start is limited by --timeout.
 func startSeeded(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	ctx, cancel := a.WithTimeout(cmd.Context())
 	defer cancel()
@@ -148,7 +152,7 @@ func startSeeded(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*loc
 // startAttached starts an ensemble that shuts down when this process exits.
 func startAttached(ctx context.Context, cmd *cobra.Command, a *cli.App, wanted localcluster.Spec) (*localcluster.Cluster, localcluster.Status, error) {
 	c, status, err := localcluster.Attached(ctx, wanted)
-	if errors.Is(err, localcluster.ErrNoFolder) { // only nested 'zooctl cluster' commands need the state directory
+	if errors.Is(err, localcluster.ErrNoFolder) { // run without a state directory; only nested 'zooctl cluster' commands need it
 		c, status, err = localcluster.Temporary(ctx, wanted)
 	}
 	if err != nil {

@@ -65,7 +65,7 @@ script.`,
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
-			if locationflags.HasSeed(cmd) && clusterExists(wanted.Name) { // Up would reject this only after the seed has been read
+			if locationflags.HasSeed(cmd) && clusterExists(wanted.Name) { // fail early; Up would reject this only after the seed data has been read
 				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)

@@ -35,7 +35,7 @@ func completeNodes(a *cli.App) cobra.CompletionFunc {
 	}
 }
 
-// servers returns the servers of the target cluster, or none on failure.
+// nodesForCompletion returns the servers of the selected cluster, or nil if its status cannot be read.
 func servers(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
@@ -50,7 +50,7 @@ func servers(ctx context.Context, a *cli.App) []localcluster.NodeStatus {
 	return status.Nodes
 }
 
-// completeGroups is completeNodes for servers that are separated by commas.
+// completeGroups is like completeNodes, but completes the last element of a comma-separated list of servers.
 func completeGroups(a *cli.App) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		cut := strings.LastIndexByte(word, ',') + 1

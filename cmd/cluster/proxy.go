@@ -74,7 +74,8 @@ Exit codes:
 	return cmd
 }
 
-// validate checks the flags and parses the fault rules. It also picks a seed if --fault-seed is not given.
+// validate checks the flags and parses the fault rules. It also picks a random seed if --fault-seed is not
+// given. The positional arguments that precede "--" are passed in before, and are always an error.
 func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(string) string) (err error) {
 	f := cmd.Flags()
 	switch {

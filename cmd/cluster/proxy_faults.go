@@ -11,8 +11,9 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/traffic"
 )
 
-// reportFaults prints how often each rule fired. With --require-faults, it returns an error if a rule never
-// fired. failed is the command's argv if the command failed, and nil otherwise.
+// reportFaults prints how often each --fault rule fired. With --require-faults, it returns an error if a rule
+// never fired. If the user's command failed, the caller passes its argv, and reportFaults also prints the
+// injected faults and a command that reproduces them.
 func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 	report := r.cfg.Faults.Report()
 	for _, t := range report.Tallies {
@@ -24,7 +25,7 @@ func (r *proxyRun) reportFaults(failed []string) (unfired error) {
 		if t.Matched == 0 {
 			text += r.whyNoMatch()
 		}
-		r.a.Warn(text) // a passing test suite proves nothing about this fault
+		r.a.Warn(text) // warn, because the run has not tested this fault even if it passed
 		if r.flags.requireFaults {
 			unfired = cli.Exit(exit.No)
 		}

@@ -18,7 +18,8 @@ import (
 
 const listenHint = "want PORT or HOST:PORT, such as 127.0.0.1:3181; further servers get the next ports, or give an address for each, with commas"
 
-// listenAddresses returns an address for each server, from the value of --listen.
+// listenAddresses parses the value of --listen and returns one proxy address per server. The value lists
+// either an address for each server, or a single address from which the ports count upwards.
 func listenAddresses(text string, servers int) ([]string, error) {
 	given := strings.Split(cmp.Or(text, "0"), ",")
 	if len(given) != 1 && len(given) != servers {

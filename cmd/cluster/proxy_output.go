@@ -25,7 +25,8 @@ const (
 	noticeFlushTimeout = time.Second
 )
 
-// proxyOutput sends the proxy's events to the trace and the summary.
+// proxyOutput sends the proxy's events to the trace, which prints each event, and to the summary, which
+// prints statistics at exit.
 type proxyOutput struct {
 	screen  render.Printer // stdout, or stderr if a child command owns stdout
 	notices *proxy.Notices
@@ -108,8 +109,8 @@ func (o *proxyOutput) close(ctx context.Context) (err error) {
 	return err
 }
 
-// awaitWriter waits for done to be closed and reports whether it was. Once ctx is cancelled it waits at most
-// limit, so that a stalled reader cannot keep the process from exiting.
+// awaitWriter waits for an output goroutine to close done, and reports whether it did. Once ctx is cancelled,
+// the wait is bounded by limit, so that a full pipe cannot keep the process from exiting.
 func awaitWriter(ctx context.Context, done <-chan struct{}, limit time.Duration) bool {
 	select {
 	case <-done:

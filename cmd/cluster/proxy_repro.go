@@ -13,15 +13,16 @@ import (
 
 const tlsServersVariable = "ZOOCTL_TLS_SERVERS"
 
-// reproCommand returns a shell command that reproduces this run, with the seed if any rule is random. It can
-// keep the global flags, because a command line with a secret in a flag has already been rejected. The
-// command selects the ensemble explicitly, since the default in the user's shell may differ.
+// reproCommand returns a shell command that reproduces this proxy run, with the seed if any rule is random.
+// The command selects the ensemble explicitly, since the default in the user's shell may differ. Printing the
+// global flags is safe, because a command line with a secret in a flag has already been rejected.
 func (r *proxyRun) reproCommand(argv []string) string {
 	words := slices.Concat([]string{"zooctl"}, token.LineOf(r.cmd).Words)
 	var line []string
 	switch t, runLine := r.direct, r.a.Shell.Getenv(runLineVariable); {
 	case runLine != "" && t.Context == "" && (r.usesServersIn(connectVariables[0]) || r.usesServersIn(tlsServersVariable)):
-		// These servers exist only during that 'cluster run', so the command must start new ones.
+		// The proxy runs inside 'cluster run', whose servers are temporary. Prefix that command line, so that
+		// the reproduction starts new servers.
 		line = append(line, render.Escape(runLine))
 		words = slices.Concat(r.newEnsembleWrapper(), []string{"zooctl"}, r.wordsWithoutEnsemble())
 	case r.a.Line.Ensemble.Count() > 0:
@@ -57,16 +58,19 @@ func (r *proxyRun) wordsWithoutEnsemble() []string {
 	return append([]string{r.cmd.Name()}, token.Join(kept)...)
 }
 
-// newEnsembleWrapper returns a command prefix that gives the proxy the same chroot and kind of port on the
-// ensemble of a new 'cluster run', or nil if none is needed. It uses sh, because the addresses are known only
-// once that ensemble runs. The chroot is passed as $0 so that the shell does not interpret it.
+// ensembleSetupPrefix returns a command prefix for a reproduction under 'cluster run'. The prefix selects the
+// new ensemble's TLS ports and creates the chroot, if the original run used them. The result is nil if it
+// used neither.
+//
+// The prefix runs sh, because the addresses are known only once the new ensemble is up. The chroot is passed
+// as $0 so that the shell does not interpret it.
 func (r *proxyRun) newEnsembleWrapper() []string {
 	var steps []string
 	if r.usesServersIn(tlsServersVariable) {
 		steps = append(steps, "ZOOCTL_SERVERS=$"+tlsServersVariable)
 	}
 	if r.direct.Chroot != "" {
-		// Not advice: this is part of the reproduction command.
+		// Not advice: this zooctl command is part of the reproduction, so it need not be declared as a hint.
 		steps = append(steps, `zooctl mkdir -p "$0" >/dev/null`, "ZOOCTL_SERVERS=$ZOOCTL_SERVERS$0")
 	}
 	if steps == nil {

@@ -55,7 +55,8 @@ func runProxy(a *cli.App, cmd *cobra.Command, flags *proxyFlags, argv []string) 
 	return r.runCommand(argv, out)
 }
 
-// listen finds the ensemble, and opens a port for each server.
+// listen resolves the target ensemble, waits until one of its servers is reachable, and opens a proxy port
+// for each server.
 func (r *proxyRun) listen(hasCommand bool) (err error) {
 	a := r.a
 	ctx, cancel := a.WithTimeout(r.cmd.Context())
@@ -111,7 +112,8 @@ func (r *proxyRun) warnAboutAccess() {
 	}
 }
 
-// listenRecord is the first output record of a proxy that runs without a command.
+// listenRecord announces the proxy's addresses. It is the first output record of a proxy that runs without a
+// child command.
 type listenRecord struct {
 	Type    string   `json:"type"`
 	Connect string   `json:"connect"`

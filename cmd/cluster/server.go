@@ -71,7 +71,8 @@ belong to one user.`,
 	return cmd
 }
 
-// jvmFlags returns the system properties that the environment sets for servers, each KEY=VALUE.
+// jvmSystemProperties returns the Java system properties from environment variables such as SERVER_JVMFLAGS,
+// as KEY=VALUE strings.
 func jvmFlags(a *cli.App) ([]string, error) {
 	loader := javafiles.NewLoader(a.Shell.Getenv)
 	if err := loader.AddEnvironment(javaconf.ServerFlags); err != nil {

@@ -49,8 +49,9 @@ Its bin has these scripts, which need no Java. They run this zooctl, or $ZOOCTL.
 	}
 }
 
-// executablePath returns the path of zooctl. It prefers the path as typed, which survives an upgrade, if that
-// leads to the running program.
+// executablePath returns the absolute path of zooctl. It prefers the path through which zooctl was invoked,
+// if that refers to the running executable, because a symlink on PATH stays valid after an upgrade while its
+// target may not.
 func executablePath() (string, error) {
 	exe, err := os.Executable()
 	if err != nil {

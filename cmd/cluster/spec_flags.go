@@ -28,7 +28,7 @@ func addSpecFlags(a *cli.App, cmd *cobra.Command, wanted *localcluster.Spec) {
 	locationflags.AddSeed(cmd)
 }
 
-// portList is a flag with ports, separated by commas. It may be repeated.
+// portList is a flag value that holds comma-separated port numbers. Repeating the flag appends to the list.
 type portList []int
 
 // Set adds the ports in text.

@@ -21,7 +21,8 @@ const defaultSweep = "RULE"
 
 const sweepRuleHint = "for example: --sweep='lose-reply write /app/**'"
 
-// sweepFlag is --sweep[=RULE], which may be repeated.
+// sweepFlag holds the fault rules from the repeatable --sweep[=RULE] flag. A sweep reruns the user's command
+// once for each matching request, and injects a fault into that request.
 type sweepFlag []string
 
 func (f *sweepFlag) addTo(cmd *cobra.Command) {
@@ -29,7 +30,7 @@ func (f *sweepFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().Lookup("sweep").NoOptDefVal = defaultSweep
 }
 
-// Set adds a rule, which parse checks later.
+// Set adds a rule without validating it. Validation happens in [sweepFlag.parse].
 func (f *sweepFlag) Set(text string) error {
 	*f = append(*f, text)
 	return nil
@@ -63,7 +64,8 @@ func (f *sweepFlag) parse(cmd *cobra.Command, wanted localcluster.Spec) (*sweep.
 		return nil, cli.UsageErrorf(cmd, "--ports must list one port for each server: got %d, but -n is %d", len(wanted.Ports), wanted.Size)
 	}
 	s := &sweep.Sweep{Default: slices.Contains(*f, defaultSweep), Ports: wanted.Ports}
-	// An inherited ZOOCTL_TIMEOUT is meant for single commands, and would make healthy runs look like hangs.
+	// Use only an explicit --timeout as the time limit per run. An inherited ZOOCTL_TIMEOUT is meant for
+	// single zooctl commands, and would make healthy runs look like hangs.
 	if text := token.LineOf(cmd).Value("timeout"); text != "" {
 		var timeout cli.Duration
 		if err := timeout.Set(text); err != nil {

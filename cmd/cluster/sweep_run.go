@@ -20,13 +20,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// sweepRun connects package sweep to one invocation of 'cluster run'.
+// sweepRun holds the state of 'cluster run --sweep', which reruns the user's command once for each request
+// and fault. Its methods are the callbacks that [sweep.Sweep] uses to start ensembles and run the command.
 type sweepRun struct {
 	a       *cli.App
 	cmd     *cobra.Command
 	wanted  localcluster.Spec
 	command runner.Command
-	started bool // an ensemble has been started before
+	started bool // whether startEnsemble has been called before
 }
 
 func runSweep(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, flag *sweepFlag, argv []string) error {
@@ -35,7 +36,7 @@ func runSweep(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, flag *sw
 	if err != nil {
 		return err
 	}
-	wanted.Ports = nil // the proxy takes them, so that a command with hard-coded ports goes through it
+	wanted.Ports = nil // the proxy listens on these ports, so that a command with hard-coded ports cannot bypass it
 	r := &sweepRun{a: a, cmd: cmd, wanted: wanted, command: cli.Child(a, argv, os.Environ())}
 	if err := r.command.Check(); err != nil {
 		return a.ChildResult(ctx, cmd, "", runner.Outcome{}, err)
@@ -92,7 +93,7 @@ func (r *sweepRun) startEnsemble(ctx context.Context) (servers []string, remove 
 func (r *sweepRun) runCommand(ctx context.Context, direct, proxied []string, output io.Writer) (int, error) {
 	run := r.command
 	run.Env = target.WithProxy(withServers(run.Env, localcluster.Status{Servers: proxied}), direct, proxied)
-	run.Stdin, run.Stdout, run.Stderr = nil, output, output // only one run could consume stdin
+	run.Stdin, run.Stdout, run.Stderr = nil, output, output // no stdin, because the first run would consume it all
 	run.OnMessage = func(line string) { fmt.Fprintln(output, "zooctl:", line) }
 	run.OnWarning = run.OnMessage
 	run.IgnoreSignals = true // Ctrl-C stops the sweep even if the command ignores it

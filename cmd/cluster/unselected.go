@@ -8,9 +8,10 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// unselectedMarker is a marker file in the directory of a cluster started with 'up --unique' but without '-o
-// env'. Such a cluster is neither the default nor selected by environment variables, but the script that
-// started it may wrongly assume that later commands go to it.
+// unselectedMarker is the name of a marker file in the directory of a cluster that was started with 'up
+// --unique' but without '-o env'. Such a cluster is neither the default nor selected by environment
+// variables, but the script that started it may wrongly assume that later commands go to it. The marker lets
+// destructive commands fail instead of acting on the default cluster.
 const unselectedMarker = "unchosen"
 
 func markUnselected(s localcluster.Status) error {

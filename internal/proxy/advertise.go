@@ -19,9 +19,11 @@ func tracksConfig(r *traffic.Request) bool {
 	return r.Op == wire.OpGetData && r.Watch && r.Path == configPath
 }
 
-// advertisedAddresses returns the proxy addresses to give to clients that track the configuration. It returns
-// nil if they must keep their connection string: with a wildcard listener the proxy does not know which host
-// name they use, and with a chroot that they did not choose, switching could drop the chroot.
+// advertisedAddresses returns the proxy addresses to give to clients that track the ensemble configuration.
+// It returns nil in two cases in which clients must keep their original connection string:
+//   - The proxy listens on a wildcard address, so it does not know which host name reaches it.
+//   - The connection string has a chroot added for a test, which the client could lose by switching
+//     addresses.
 func advertisedAddresses(listeners Listeners, chroot string) []string {
 	if chroot != "" || slices.ContainsFunc(listeners, func(l net.Listener) bool { return addressOf(l).IP.IsUnspecified() }) {
 		return nil

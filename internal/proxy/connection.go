@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/relay"
 )
 
-// connection is the [relay.Handler] of one client.
+// connection handles one client connection, by implementing [relay.Handler]. It decodes each frame, applies
+// the fault rules and reports the traffic to [Config.Observe].
 type connection struct {
 	proxy  *Proxy
 	link   *relay.Link
@@ -19,24 +20,24 @@ type connection struct {
 	number int64
 
 	session  atomic.Int64
-	expiring atomic.Bool // the proxy has sent closeSession on the client's behalf
-	closing  atomic.Bool // a fault closes the connection at the reply to an earlier request
+	expiring atomic.Bool // the proxy has sent closeSession on the client's behalf, to simulate expiry
+	closing  atomic.Bool // a fault is about to close the connection, so further requests are dropped
 
 	sawRequest   bool  // the client has sent a frame; written by Request, read by End
 	decodeErr    error // error from decoding a request; written by Request, read by End
-	mayClose     bool  // the reply to the last request decides whether a fault closes the connection; used only by Request
+	mayClose     bool  // a fault may close the connection, depending on the reply to the last request; used only by Request
 	sawReply     bool  // the server has sent a frame; written by Reply, read by End
 	sessionEnded bool  // the session was reported as closed or expired; written by Reply, read by End
 }
 
-// call is a request in flight.
+// pendingRequest holds the state of a request until its reply has been handled.
 type call struct {
 	*traffic.Request
 
 	began        time.Time
 	choice       fault.Choice
 	rule         *fault.Rule   // the fault rule applied to the request, or nil
-	effective    *fault.Active // the rule to mark as having taken effect when the call is reported, or nil
+	effective    *fault.Active // the rule whose MarkEffect is called once the request has been reported, or nil
 	tracksConfig bool
 }
 
@@ -48,12 +49,15 @@ func (c *connection) decoder() traffic.Decoder {
 	return traffic.Decoder{KeepValues: c.proxy.cfg.KeepValues}
 }
 
+// Word reports a four-letter command. A read-only proxy answers the command itself, with a rejection, unless
+// it is known to change nothing.
 func (c *connection) Word(word string) (text string, answered bool) {
 	refused := c.proxy.cfg.ReadOnly && !isReadOnlyWord(word)
 	c.proxy.cfg.Observe(&traffic.Word{Origin: c.origin(), Word: word, Refused: refused})
 	return word + " is not executed because it is not in the whitelist of a read-only proxy.\n", refused
 }
 
+// Request decides whether a client's request is forwarded, answered by the proxy or lost.
 func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 	request, err := c.decode(frame)
 	if err != nil {
@@ -67,13 +71,13 @@ func (c *connection) Request(frame relay.Request) (relay.Fate, *call) {
 		c.deliverEarlierReplies(&frame)
 		c.mayClose = false
 	}
-	if c.closing.Load() { // drop later requests, or timing would decide which reach the server and the rules
+	if c.closing.Load() { // otherwise timing would decide which later requests reach the server and the fault rules
 		c.reportLost(k)
 		return relay.Fate{Action: relay.Drop}, nil
 	}
 	if frame.Op == wire.OpCreateSession && c.holdSilencedConnect(k) {
-		// The client has probably abandoned this connection. Forwarding the connect request could take the
-		// session away from a newer connection.
+		// The connect request was held back until a silence fault ended, so the client has probably abandoned
+		// this connection. Forwarding the request now could take the session away from a newer connection.
 		return relay.Fate{Action: relay.Cut}, nil
 	}
 	if c.proxy.cfg.ReadOnly && mayWrite(request) {
@@ -106,6 +110,8 @@ func (c *connection) decode(frame relay.Request) (*traffic.Request, error) {
 	return c.decoder().Request(frame.RequestHeader, frame.Body)
 }
 
+// Reply reports a frame from the server and decides whether the client receives it. pending is nil for a
+// frame that answers no request, such as a watch event.
 func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
 	if !c.sawReply {
 		c.sawReply = true
@@ -118,7 +124,7 @@ func (c *connection) Reply(frame *relay.Reply, k *call) relay.Action {
 	if k.rule != nil {
 		action = c.injectOnReply(frame, k)
 	}
-	if k.rule != nil && k.rule.Action == fault.Expire { // this is the reply to closeSession
+	if k.rule != nil && k.rule.Action == fault.Expire { // this is the reply to the closeSession that replaced the request
 		c.reportLost(k)
 		c.reportEndOfSession(traffic.Closed, "by the proxy")
 		return action
@@ -157,6 +163,7 @@ func (c *connection) notification(frame *relay.Reply) relay.Action {
 	return relay.Pass
 }
 
+// End is called when the connection has closed. It reports the unanswered requests and the cause.
 func (c *connection) End(cause error, unanswered []*call) {
 	for _, k := range unanswered {
 		c.reportLost(k)

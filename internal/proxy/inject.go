@@ -45,8 +45,9 @@ func (c *connection) deliverEarlierReplies(frame *relay.Request) {
 	c.link.Drain(replyTimeout)
 }
 
-// holdSilencedConnect blocks a connect request while a silence fault is active for its session. It reports
-// whether it had to wait.
+// holdSilencedConnect blocks a connect request while a silence fault (a simulated network outage) is active
+// for its session, so that the client cannot escape the fault by reconnecting. It reports whether it had to
+// wait.
 func (c *connection) holdSilencedConnect(k *call) bool {
 	s := c.proxy.silenceOf(c.session.Load())
 	if !s.isActive() {
@@ -75,7 +76,8 @@ func (c *connection) injectOnReply(frame *relay.Reply, k *call) relay.Action {
 	return relay.Pass
 }
 
-// injectOnWriteReply applies the rules that depend on whether the server accepted a write.
+// injectOnWriteReply applies "lose-reply … once" rules to the reply to a write. The decision is made only
+// now, because a write that the server rejected does not use up such a rule.
 func (c *connection) injectOnWriteReply(k *call) relay.Action {
 	if k.rule != nil && k.rule.Action == fault.Error { // the request never reached the server
 		return relay.Pass
@@ -93,7 +95,8 @@ func (c *connection) injectOnWriteReply(k *call) relay.Action {
 	return relay.Cut
 }
 
-// isPerOperationError reports whether servers put an error into the results of a multi, and not into its header.
+// isPerOperationError reports whether a server reports code in the result of an individual operation of a
+// multi, rather than in the reply header.
 func isPerOperationError(code wire.Code) bool {
 	switch code {
 	case wire.CodeNoNode, wire.CodeNoAuth, wire.CodeBadVersion, wire.CodeNoChildrenForEphemerals, wire.CodeNodeExists, wire.CodeNotEmpty,
@@ -103,12 +106,14 @@ func isPerOperationError(code wire.Code) bool {
 	return false
 }
 
+// failsIndividualReads reports whether an error rule fails only the matching reads of a multiRead, rather
+// than the whole request.
 func failsSingleReads(k *call) bool {
 	return k.Op == wire.OpMultiRead && !k.Opaque && isPerOperationError(k.rule.Code)
 }
 
-// errorAnswer builds the reply that a server would send to reject the request. It returns nil if the request
-// must be forwarded, so that failReads can modify the real reply.
+// errorReply builds the reply that a server would send to reject the request with the rule's error code. It
+// returns nil for a multiRead that must be forwarded, so that failReads can modify the real reply.
 func errorAnswer(k *call) *relay.Answer {
 	if failsSingleReads(k) {
 		return nil
@@ -123,7 +128,8 @@ func errorAnswer(k *call) *relay.Answer {
 	return &relay.Answer{Body: rejectedMulti{len(k.Parts), failed, k.rule.Code}}
 }
 
-// rejectedMulti is the reply to a multi whose operation at index failed returned code.
+// rejectedMulti encodes the reply to a multi in which the operation at failedIndex failed with the given
+// code.
 type rejectedMulti struct {
 	parts, failed int
 	code          wire.Code

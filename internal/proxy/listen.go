@@ -25,7 +25,7 @@ type ListenError struct {
 func (e *ListenError) Error() string { return "cannot listen on " + e.Address + ": " + e.Err.Error() }
 func (e *ListenError) Unwrap() error { return e.Err }
 
-// Listeners has a listener for each server.
+// Listeners holds the proxy's listeners, one for each upstream server.
 type Listeners []net.Listener
 
 // Listen listens on each address. It rejects the address of any of the servers, because the proxy would
@@ -54,7 +54,7 @@ func addressOf(l net.Listener) *net.TCPAddr {
 	return l.Addr().(*net.TCPAddr) //nolint:errcheck // all listeners are of TCP
 }
 
-// leadsTo reports whether a connection to server would reach a listener.
+// reachesListener reports whether dialing the address server would connect to listener.
 func leadsTo(server string, listener *net.TCPAddr) bool {
 	if !strings.HasSuffix(server, ":"+strconv.Itoa(listener.Port)) {
 		return false

@@ -8,8 +8,8 @@ import (
 // maxNotices limits the number of distinct messages, so that a misbehaving client cannot flood stderr.
 const maxNotices = 20
 
-// Notices shows each distinct message once. It uses a separate goroutine so that a blocked stderr never
-// delays a client.
+// Notices prints the proxy's warnings, each distinct message only once. It uses a separate goroutine so that
+// a blocked stderr never delays a client.
 type Notices struct {
 	queue chan string
 	done  chan struct{}
@@ -18,7 +18,7 @@ type Notices struct {
 	seen map[string]bool
 }
 
-// StartNotices calls show for the messages, until Close.
+// StartNotices starts a goroutine that calls show for each queued message. Call [Notices.Close] to stop it.
 func StartNotices(show func(string)) *Notices {
 	n := &Notices{queue: make(chan string, maxNotices+2), done: make(chan struct{}), seen: make(map[string]bool)}
 	go func() { // exits when the queue is closed

@@ -51,7 +51,7 @@ type Proxy struct {
 	silenced map[int64]silence // by session ID
 }
 
-// Start serves each server on the listener with the same index.
+// Start starts a proxy that forwards the connections accepted by listeners[i] to cfg.Servers[i].
 func Start(listeners []net.Listener, cfg Config) *Proxy {
 	p := &Proxy{cfg: cfg, silenced: make(map[int64]silence), advertised: advertisedAddresses(listeners, cfg.Chroot)}
 	for i, address := range cfg.Servers {
@@ -78,7 +78,8 @@ func (p *Proxy) Close(grace time.Duration) {
 	closing.Wait()
 }
 
-// silence is a silence fault. It lasts until a deadline, or until the context of its rule is done.
+// silencePeriod is the period during which a silence fault blocks a session's traffic without closing its
+// connection. It lasts until the deadline, or until the context of the fault rule is done.
 type silence struct {
 	ctx   context.Context
 	until time.Time

@@ -29,8 +29,8 @@ func (cfg *Config) dial(ctx context.Context, server string) (net.Conn, error) {
 	return conn, nil
 }
 
-// AwaitServer waits up to wait for any server to accept a connection. It tries at least once and opens no
-// session.
+// AwaitServer blocks until any upstream server accepts a connection, or until the duration wait has elapsed.
+// It makes at least one attempt and opens no session.
 func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
 	for deadline := time.Now().Add(wait); ; {
 		err := cfg.reachAny(ctx)
@@ -45,6 +45,7 @@ func (cfg *Config) AwaitServer(ctx context.Context, wait time.Duration) error {
 	}
 }
 
+// dialAnyServer dials all servers concurrently, and returns nil if any of them accepts the connection.
 func (cfg *Config) reachAny(parent context.Context) error {
 	ctx, reached := context.WithCancel(parent)
 	defer reached()

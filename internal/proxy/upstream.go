@@ -6,13 +6,13 @@ import (
 	"sync/atomic"
 )
 
-// upstream is the server behind one listener.
+// upstream is the ZooKeeper server to which one of the proxy's listeners forwards connections.
 type upstream struct {
 	address string
 
-	// hangsUp is true while the server is unreachable or closes connections without replying. zooctl's client
-	// then tries a TLS handshake to diagnose the failure, so the proxy must not report that handshake as a
-	// user error.
+	// isFailing is true while the server is unreachable or closes connections without replying. A zooctl
+	// client then tries a TLS handshake to diagnose the failure. The proxy normally warns about TLS
+	// handshakes, which it does not support, but the warning would be misleading in this case.
 	hangsUp atomic.Bool
 }
 

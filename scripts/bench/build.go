@@ -43,8 +43,9 @@ func install(from, exe string) (string, error) {
 	return exe, os.WriteFile(exe, program, 0o700) //nolint:gosec // it is a program
 }
 
-// buildWithLibraries is like build, but adds a blank import of every library that zooctl imports. Go
-// initializes them at each start, so the result is a lower bound for any program that uses them.
+// buildWithLibraries is like buildProgram, but adds a blank import of every library that zooctl imports. Go
+// initializes them at each start, so the executable's startup time is a lower bound for any program that uses
+// those libraries.
 func buildWithLibraries(ctx context.Context, dir, pkg string) (string, error) {
 	imports, err := goTool(ctx, "list", "-deps", "-f", `{{if .Module}}{{if .Module.Main}}{{join .Imports "\n"}}{{end}}{{end}}`, module+"/cmd/zooctl")
 	if err != nil {

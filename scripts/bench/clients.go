@@ -7,23 +7,25 @@ import (
 	"slices"
 )
 
-// client is a client library on one ensemble.
+// clientBenchmark measures one client library against one running ensemble.
 type client struct {
 	title      string
 	warmUpRuns int // number of unmeasured warm-up runs
 	measure    func(context.Context, *sampleSet) error
 }
 
-// engineSetup is a warmed-up ensemble and its clients.
+// engineSetup holds the client benchmarks for a warmed-up ensemble of one engine (zooctl's embedded server or
+// Apache ZooKeeper).
 type engineSetup struct {
 	engine  string
-	about   sampleSet // only title and runtime are set
+	about   sampleSet // copied for each measurement; has only the engine's title and Java version
 	clients []client
 	warmUp  string
 }
 
-// measureClients compares the engines with each client. Servers and clients run through all rounds,
-// so that they stay warm. An idle ensemble takes less than 1 % of a core.
+// measureClients compares the server engines with each client library. Servers and clients keep running
+// through all rounds, so that they stay warmed up. The ensemble that is not being measured hardly interferes,
+// since it uses less than 1% of a core.
 func measureClients(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 	var r results
 	warmUps := ""
@@ -67,8 +69,8 @@ func rotated[T any](all []T, by int) []T {
 	return slices.Concat(all[by:], all[:by])
 }
 
-// withEngines recursively starts and warms up the remaining engines, and calls use while all of them are
-// running.
+// withEngines starts and warms up an ensemble for each engine, and calls use while all of them are running.
+// It recurses once per engine, collecting the started ones in setups; the initial caller passes nil.
 func withEngines(ctx context.Context, o *options, setups []engineSetup, use func([]engineSetup) error) error {
 	if len(setups) == len(o.engines) {
 		return use(setups)

@@ -72,7 +72,8 @@ func prepareCommands(ctx context.Context, b *testbed) (etcd, version string, err
 	return strings.ReplaceAll(strings.Join(urls, ","), "http://", ""), version, err
 }
 
-// clientPrograms holds the paths of the executables to compare.
+// clientPrograms holds the paths of the executables to compare. minimal is scripts/bench/small, and
+// minimalWithLibraries is the same program linked with zooctl's dependencies.
 type clientPrograms struct{ zooctl, small, floor, zkCli string }
 
 func (p clientPrograms) commands(servers, etcd string, runs int) []command {

@@ -16,7 +16,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// command is a measured command with its wall times in seconds.
+// command is a command line to benchmark. It also collects the wall time of each run, in seconds.
 type command struct {
 	title string
 	argv  []string
@@ -78,7 +78,8 @@ func (o *options) program(ctx context.Context, dir string) (string, error) {
 	return build(ctx, dir, module+"/cmd/zooctl")
 }
 
-// runAll runs the commands in turn: first, second, …, first, second, …
+// runInterleaved times all runs of the commands in round-robin order, so that changes in machine load affect
+// them equally.
 func runAll(ctx context.Context, cmds []command, dir string, env []string) error {
 	const warm = 2 // unmeasured runs that warm the file cache
 	most := slices.MaxFunc(cmds, func(a, b command) int { return a.runs - b.runs }).runs

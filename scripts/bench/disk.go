@@ -21,10 +21,10 @@ const (
 	diskZnodes  = 500_000
 	diskUpdates = 150_000
 	diskWriters = 200
-	diskJars    = ".cache/zookeeper-3.9" // from 'make tools'
+	diskJars    = ".cache/zookeeper-3.9" // Apache ZooKeeper's JAR files, downloaded by 'make tools'
 )
 
-// diskCommand is a command that reads a data directory.
+// diskCommand is a benchmarked command that reads a ZooKeeper data directory, with its results.
 type diskCommand struct {
 	title string
 	argv  []string
@@ -34,8 +34,8 @@ type diskCommand struct {
 	peak int64
 }
 
-// measureDisk has Apache write a data directory, and measures the programs that read it. All transactions
-// are in one log, so that TxnLogToolkit starts and warms up its JVM only once.
+// measureDisk fills the data directory of an Apache ZooKeeper server, and then benchmarks the programs that
+// read it. All transactions are in one log file, so that TxnLogToolkit starts and warms up its JVM only once.
 func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, err error) {
 	dir, err := os.MkdirTemp("", "zooctl-bench-")
 	if err != nil {
@@ -76,8 +76,8 @@ func measureDisk(ctx context.Context, o *options, stderr io.Writer) (_ string, e
 	return facts + "\n\n" + diskTable(cmds), err
 }
 
-// writeDisk has the server write an empty snapshot and one log with all transactions. It returns the server's
-// version.
+// populateDataDir runs the server and sends writes to it, which leaves an empty snapshot and a single
+// transaction log. It returns the server's version.
 func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
 	server.JVM = []string{"-Dzookeeper.snapCount=100000000", "-Dzookeeper.forceSync=no"}
 	if err := server.Start(); err != nil {
@@ -111,7 +111,7 @@ func writeDisk(ctx context.Context, server *apachetest.Server) (string, error) {
 	return version, err
 }
 
-// inParallel calls write for each number below count, and returns the first error.
+// inParallel calls write for each n in [0, count), from diskWriters goroutines. It returns the first error.
 func inParallel(count int, write func(n int) error) error {
 	var next atomic.Int64
 	var writers sync.WaitGroup
@@ -144,7 +144,8 @@ func diskCommands(zooctl string, server *apachetest.Server) []*diskCommand {
 	}
 }
 
-// run measures CPU time, which is less sensitive than wall time to other load on the machine.
+// run runs the command once, and records its peak memory and CPU time. CPU time is less sensitive than wall
+// time to other load on the machine.
 func (c *diskCommand) run(ctx context.Context, dir string) error {
 	out, err := os.Create(filepath.Join(dir, "out"))
 	if err != nil {

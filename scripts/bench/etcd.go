@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// startEtcd is startEtcds for a single server.
+// startEtcd starts a single etcd server and returns its client URL.
 func startEtcd(ctx context.Context, dir string) (string, error) {
 	urls, err := startEtcds(ctx, dir, 1)
 	return strings.Join(urls, ""), err

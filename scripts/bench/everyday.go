@@ -19,8 +19,8 @@ type everydayRow struct {
 	unit  unit
 }
 
-// everydayRows lists the metrics for each ordinary client library, in the order in which everyday.py and
-// Everyday.java print them.
+// libraryRows lists the metrics that are measured for each client library (go-zookeeper, kazoo and the Java
+// client), in the order in which everyday.py and Everyday.java print them.
 var everydayRows = []everydayRow{
 	{fmt.Sprintf("create, %d in flight", inFlight), perSecond},
 	{fmt.Sprintf("set, %d in flight", inFlight), perSecond},
@@ -34,10 +34,12 @@ var everydayRows = []everydayRow{
 // could save.
 var costRows = []everydayRow{{"CPU of the servers for a set", seconds}, {"CPU of the client for a set", seconds}}
 
-// withClients starts the clients on an ensemble and calls use while they run. The client libraries are used
-// unmodified, so they do not batch requests as [stream] does.
+// withClients prepares a benchmark for each client library on ensemble e, and calls use while the client
+// processes are running. The libraries are used unmodified. Only the "batching client", this program's own
+// load generator, combines requests into one network write.
 func withClients(ctx context.Context, o *options, e *ensemble, use func([]client) error) error {
-	// Single requests go to the first server, which must have the same role in both engines.
+	// The latency of single requests is measured on the first server. Put a follower first, so that the role
+	// is the same for both engines.
 	_, follower, err := e.roles()
 	if err != nil {
 		return err
@@ -66,8 +68,8 @@ func withClients(ctx context.Context, o *options, e *ensemble, use func([]client
 	})
 }
 
-// everyday returns a function that runs measure once, records its values under everydayRows and costRows, and
-// deletes the test znodes.
+// recordLibraryMetrics returns a function that runs measure once, records its values under libraryRows and
+// cpuCostRows, and deletes the test znodes.
 func (s *trial) everyday(measure func(context.Context) ([]float64, error)) func(context.Context, *sampleSet) error {
 	return func(ctx context.Context, f *sampleSet) error {
 		values, err := measure(ctx)
@@ -120,7 +122,7 @@ func (s *trial) everydayGo(ctx context.Context) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := made - made%len(clients) // so that each znode is always accessed by the same client
+	whole := made - made%len(clients) // round down, so that each znode is always accessed by the same client
 	if whole == 0 {
 		return nil, fmt.Errorf("%d znodes were created in %v", made, s.duration)
 	}
@@ -144,7 +146,7 @@ func (s *trial) everydayGo(ctx context.Context) ([]float64, error) {
 	return []float64{creates, sets, gets, deletes, one, get, perSet.servers, perSet.client}, err
 }
 
-// cost is CPU time in seconds.
+// cpuCost is the CPU time of the servers and of the client, in seconds.
 type cost struct{ servers, client float64 }
 
 // saturateWithCost is like saturate without a request limit. It also returns the CPU time per request.
@@ -171,7 +173,8 @@ func (s *trial) costSoFar() (cost, error) {
 	return cost{servers.Seconds(), client.Seconds()}, err
 }
 
-// saturate keeps inFlight calls of op running until the time is up or limit calls have been made.
+// saturate keeps inFlight calls of op running until s.duration has elapsed or limit calls have been made. It
+// returns the number of calls and the calls per second.
 func (s *trial) saturate(ctx context.Context, limit int, op func(i int) error) (sent int, rate float64, err error) {
 	var next atomic.Int64
 	var over atomic.Bool

@@ -45,9 +45,9 @@ func (e *ensemble) restartStopped(ctx context.Context) error {
 	return nil
 }
 
-// failover kills the leader while a client at each of the other servers writes, and
-// returns the time from the signal to the first acknowledgement of a write that was
-// sent after the leader was gone. Both clients connect again as fast as they can.
+// measureFailover kills the leader while one client writes to each follower. It returns the time from the
+// kill signal to the first acknowledgement of a write that was sent after the leader exited. The clients
+// reconnect as fast as they can.
 func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 	leader, _, err := e.roles()
 	if err != nil {
@@ -78,8 +78,8 @@ func (e *ensemble) failover(ctx context.Context) (time.Duration, error) {
 	return killAndWait(ctx, leader, marks, writers)
 }
 
-// killAndWait kills the leader when each of the writers has written, and waits for
-// the first write after that.
+// killAndWait kills the leader once every writer has completed a write. It returns the time until a write
+// sent after the leader's exit is acknowledged.
 func killAndWait(ctx context.Context, leader localcluster.NodeStatus, marks <-chan ackedWrite, writers int) (time.Duration, error) {
 	seen := make(map[string]bool)
 	for len(seen) < writers {

@@ -29,8 +29,8 @@ var fixtureRows = []string{
 	"a further test to its connection string, before any client | a new `TestingServer`",
 }
 
-// measureFixtures compares the JUnit extension with Curator's test servers, and tracks resource use over
-// 10,000 tests.
+// measureFixtures compares the startup time of zooctl's JUnit extension with that of Curator's test servers,
+// and tracks resource use over 10,000 tests.
 func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 	dir, err := os.MkdirTemp("", "bench-fixtures")
 	if err != nil {
@@ -76,8 +76,8 @@ func measureFixtures(ctx context.Context, o *options, stderr io.Writer) (string,
 	return text + "\n" + growth, err
 }
 
-// roundWithoutFixture runs the same tests on a server that is already running. It returns only the rows that
-// involve a client.
+// roundWithoutFixture runs the tests of fixtureRound on a server that is already running, to measure the time
+// that the client alone needs. It omits the last row, which involves no client.
 func roundWithoutFixture(ctx context.Context, classes string) ([]float64, error) {
 	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1})
 	if err != nil {
@@ -90,7 +90,8 @@ func roundWithoutFixture(ctx context.Context, classes string) ([]float64, error)
 	return rows[:len(rows)-1], nil
 }
 
-// fixtureRound runs tests in a new JVM, on the fixtures with three servers and with one.
+// fixtureRound runs tests in a new JVM and returns a time in seconds for each of fixtureRows. The last two
+// arguments tell Fixtures.java which three-server and which single-server fixture to use.
 func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]float64, error) {
 	jvm, err := startProgram(ctx, "env", "ZOOCTL_BIN="+zooctl, "java", "-cp", classes, "Fixtures")
 	if err != nil {
@@ -116,7 +117,7 @@ func fixtureRound(ctx context.Context, zooctl, classes, three, one string) ([]fl
 // measureManyTests runs tests through 'cluster control' on three servers, and reports peak resource use. Each
 // test adds a fault rule and writes a znode.
 func measureManyTests(ctx context.Context, zooctl, dir string) (string, error) {
-	mark := "TMPDIR=" + dir // inherited by the servers, which identifies them
+	mark := "TMPDIR=" + dir // inherited by the servers, so that updatePeak can find their processes
 	control, err := startProgram(ctx, "env", mark, zooctl, "cluster", "control")
 	if err != nil {
 		return "", err

@@ -12,8 +12,9 @@ import (
 	"time"
 )
 
-// footprint is the resource use of a program and its helper processes, excluding their jobs. RSS counts a
-// shared page once per process, and PSS once in total.
+// footprint is the resource use of a job runner, such as xargs or 'zooctl lock run', and its helper
+// processes. It excludes the jobs themselves. Memory is in bytes: RSS counts a shared page once per process,
+// and PSS once in total.
 type footprint struct {
 	processes, threads int
 	rss, pss           int64
@@ -71,9 +72,9 @@ func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string)
 		err = withStderr(cmd, err)
 	}()
 	for started := 0; started < jobs; {
-		lines, _ := os.ReadFile(filepath.Join(cmd.Dir, "running")) // the first job makes it
+		lines, _ := os.ReadFile(filepath.Join(cmd.Dir, "running")) // each job appends one byte; the file is missing until the first job starts
 		started = len(lines)
-		if err := pause(ctx, 300*time.Millisecond); err != nil { // the last pause is for helpers that start late
+		if err := pause(ctx, 300*time.Millisecond); err != nil { // also pause after the last job has started, for helper processes that start late
 			return w, err
 		}
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// An attack is the behaviour of one bad connection. It is repeated when the server closes the connection.
+// attack describes a misbehaving client. Its run function is called again with a new connection whenever it
+// returns.
 type attack struct {
 	what        string
 	connections int // number of concurrent connections
@@ -22,10 +23,10 @@ type attack struct {
 // bigValue is the size in bytes of the large value that one attack reads repeatedly.
 const bigValue = 500 << 10
 
-// pipelined is how many requests are sent in a row without reading an answer.
+// floodRequests is the number of requests that a flooding client sends without reading any reply.
 const pipelined = 1_000_000
 
-// attacks returns all attacks.
+// attacks returns the attacks to benchmark. The first does nothing and serves as the baseline.
 func attacks(seed uint64) []attack {
 	return []attack{
 		{"nothing", 0, nil},
@@ -208,7 +209,7 @@ func (r *results) hostileTable(engines []string) string {
 	return b.String()
 }
 
-// latencyCells returns the medians of the rounds' medians, 99th percentiles and maxima.
+// latencyCells formats the p50, p99 and maximum latency. Each is the median over all rounds.
 func latencyCells(fs []sample) []string {
 	text := []string{seconds.format(median(valuesOf(fs)))}
 	for i := range fs[0].notes {

@@ -26,12 +26,12 @@ const (
 	keyChildren = 100000
 	// keyLine is the command line that is typed repeatedly. It uses every syntax highlighting colour.
 	keyLine = `ls -l '/a b' && get /keys/node-054321`
-	// keyTimeout bounds the wait for one key.
+	// keyTimeout limits the wait for the shell to echo a keystroke.
 	keyTimeout = 10 * time.Second
 )
 
-// measureKeys measures the shell's latency from keystroke to echo, first with many completion candidates and
-// then with all servers paused.
+// measureKeystrokes measures the latency from keystroke to echo in zooctl's shell, first with many completion
+// candidates and then with all servers paused.
 func measureKeys(ctx context.Context, o *options, stderr io.Writer, b *testbed) ([]command, error) {
 	if err := createMany(b.conn, "/keys", keyChildren); err != nil {
 		return nil, err
@@ -72,8 +72,8 @@ func createMany(c *zk.Conn, dir string, n int) error {
 	return nil
 }
 
-// typeKeys starts a shell, calls before, and then types at human speed. It returns the latency of each
-// keystroke in seconds.
+// typeKeys starts zooctl's shell, runs the callback before once the shell is connected, and then types at
+// human speed. It returns the latency of each keystroke in seconds.
 func typeKeys(ctx context.Context, o *options, b *testbed, servers string, before func() error) ([]float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // kills the shell
@@ -116,7 +116,7 @@ func typeKeys(ctx context.Context, o *options, b *testbed, servers string, befor
 	return all, nil
 }
 
-// typist types on a terminal.
+// terminalDriver sends keystrokes to a pseudo-terminal and collects its output.
 type typist struct {
 	master *os.File
 	output chan []byte

@@ -18,7 +18,7 @@ const (
 	latencyConnections = 10 // the default of 'zooctl bench'
 )
 
-// The clients that measure latency.
+// Row name prefixes for the two clients whose latency measurements are compared.
 const (
 	benchOurs = "zooctl "
 	benchJava = "Java "

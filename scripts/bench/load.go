@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Load parameters.
+// Parameters of the generated load.
 const (
 	connections = 6   // spread over the servers
 	inFlight    = 256 // operations at once, spread over the connections
@@ -25,7 +25,7 @@ const (
 // machine.
 const sessionTimeout = 30 * time.Second
 
-// operation is the request type of a load.
+// operation is the type of request that the load generator sends.
 type operation string
 
 const (
@@ -35,7 +35,8 @@ const (
 	opDelete operation = "delete"
 )
 
-// loadShape is the concurrency of a load.
+// loadConcurrency is the number of connections and workers that generate load. Each worker keeps one request
+// in flight.
 type loadShape struct{ connections, workers int }
 
 // generator puts load on an ensemble and counts acknowledged requests.
@@ -49,11 +50,11 @@ type generator struct {
 // worker performs operations sequentially within its own subtree.
 type worker struct {
 	dir      string
-	hotCount int // the number of znodes for set and get
-	created  int // the number of other znodes created
-	deleted  int // the number of those that were deleted again, oldest first
+	hotCount int // number of long-lived ("hot") znodes, which opSet and opGet use
+	created  int // number of znodes created by opCreate
+	deleted  int // number of znodes deleted by opDelete, oldest first
 
-	started int   // how many operations it has begun in this run
+	started int   // number of requests sent in the current run
 	task    *task // most recent request
 	xid     int32
 	sent    time.Time
@@ -135,7 +136,7 @@ func (g *generator) next(w *worker, op operation) *task {
 	}
 }
 
-// timings holds the times of a load.
+// timings holds the total duration and the request latencies of one run of the load generator.
 type timings struct {
 	elapsed time.Duration
 	times   []time.Duration // latency of each operation, sorted
@@ -145,8 +146,8 @@ func (t *timings) rate() float64      { return float64(len(t.times)) / t.elapsed
 func (t *timings) p50() time.Duration { return quantile(t.times, 0.50) }
 func (t *timings) p99() time.Duration { return quantile(t.times, 0.99) }
 
-// run makes every worker repeat op until the time is up or one worker runs out of work: fewer workers would be
-// a different load. The clock stops at the last reply.
+// run makes every worker repeat op for the given duration. All workers stop as soon as one has no znodes left
+// to delete, because lower concurrency would distort the result. The elapsed time extends to the last reply.
 func (g *generator) run(ctx context.Context, op operation, length time.Duration) (*timings, error) {
 	var over atomic.Bool
 	timer := time.AfterFunc(length, func() { over.Store(true) })

@@ -18,8 +18,8 @@ import (
 
 const (
 	lockClients  = 8           // clients that contend for a lock
-	commandTurns = 3           // runs of each command in a round; etcdctl's lock is free 10 s after a kill
-	settleTime   = time.Second // the time for a command to queue for the lock, or to exit
+	commandTurns = 3           // kept low, because etcdctl's lock stays held for 10 s after each kill
+	settleTime   = time.Second // time allowed for a command to start waiting for the lock, or to exit
 )
 
 // lockColumns lists the lock metrics. The last applies only to commands, because libraries are not killed.
@@ -59,7 +59,7 @@ func lockImpls() []lockImpl {
 	}
 }
 
-// measureLocks measures every installed implementation twice.
+// measureLocks measures every installed lock implementation twice.
 func measureLocks(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	return withJavaClient(ctx, o, e, "scripts/bench/locks/Locks.java", func(on trial) error {
 		order := lockImpls()
@@ -86,8 +86,8 @@ func (s *trial) lockForeign(ctx context.Context, program, script string, flags .
 	return v, s.scan(ctx, []any{&v[0], &v[1], &v[2]}, program, script, "", flags...)
 }
 
-// lockOurs measures the same as locks.py and Locks.java: one client without contention, a handover between two
-// clients, and contention among all.
+// measureZooctlLibraryLock measures [recipes.Acquire] in the same scenarios as locks.py and Locks.java: one
+// client without contention, a handover between two clients, and contention among all clients.
 func (s *trial) lockOurs(ctx context.Context) ([]float64, error) {
 	var waits []float64
 	for _, clients := range []int{1, 2, s.consumers} {
@@ -153,7 +153,7 @@ func (s *trial) lockCommands(ctx context.Context, argv ...string) ([]float64, er
 	if err != nil {
 		return nil, err
 	}
-	times := make([][]float64, 3) // free, handed over, killed
+	times := make([][]float64, 3) // time to acquire a free lock, a released lock, and the lock of a killed holder
 	for range commandTurns {
 		// The first holder's command ends, the second holder is killed, and the third acquires the lock.
 		var all []*holder
@@ -195,7 +195,8 @@ type holder struct {
 	stop       context.CancelFunc
 }
 
-// hold starts a holder. Its child exits after a minute even if it is orphaned.
+// startLockHolder runs the locking command argv with a child that prints its PID and sleeps. The child exits
+// after a minute, so an orphan does not linger.
 func hold(ctx context.Context, argv []string) (*holder, error) {
 	ctx, stop := context.WithTimeout(ctx, ensembleTimeout) // a holder that fails prints nothing, so reads need a timeout
 	out, err := startTethered(ctx, append(append([]string{"sh", "-c", `echo $$; exec "$@"`, "sh"}, argv...), "sh", "-c", "echo $$; exec sleep 60")...)

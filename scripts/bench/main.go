@@ -40,18 +40,19 @@ const minRounds = 5
 type options struct {
 	readme   string        // file to write the table into; "" is standard output
 	rounds   int           // how often each engine is measured
-	engines  []string      // in measurement order; ratios are first / second
+	engines  []string      // server implementations in measurement order; ratios are first / second
 	dist     string        // Apache ZooKeeper directory; "" means detect it
 	zooctl   string        // the program whose commands are measured; "" builds it
 	only     []string      // parts to measure; nil is all
 	duration time.Duration // how long each operation is measured in a round
 	cold     bool          // skip the warm-up of the servers
 	runs     int           // how often each command is run
-	seed     uint64        // the seed for the bytes that bad clients send
+	seed     uint64        // random seed for the garbage that the "hostile" benchmark sends
 	idle     time.Duration // how long to measure the CPU time of idle servers
 }
 
-// The parts of a run, which -only selects. Those in the second group run only if they are named.
+// The names of the benchmarks ("parts") that -only can select. The first group runs by default. The second
+// group runs only on request.
 const (
 	partClients  = "clients"
 	partReady    = "ready"

@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// The engines, as localcluster names them.
+// The server implementations (engines) to compare. The values are those of localcluster.Spec.Engine.
 const (
 	embedded = "embedded"
 	apache   = "apache"
@@ -22,8 +22,9 @@ const (
 // ensembleSize is the number of servers of an ensemble.
 const ensembleSize = 3
 
-// idleTime is the pause between the load and the measurement of memory. The peak would penalize the faster
-// engine, which gets more load.
+// idleTime is how long the servers are left idle after startup or load, before a measurement. Memory is
+// measured after this pause rather than at its peak, which would penalize the faster engine for handling more
+// requests.
 const idleTime = 5 * time.Second
 
 // pause sleeps for d, or until ctx is cancelled.
@@ -132,7 +133,7 @@ func (measure part) runOn(ctx context.Context, o *options, engine string) (_ *sa
 	return f, measure(ctx, o, e, f)
 }
 
-// measureBasics measures start, memory and failover.
+// measureBasics measures startup time, memory use and failover time.
 func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 	f.add("from `up` to a write that all three have", seconds, e.ReadyIn.Seconds())
 	if o.wants(partMemory) {
@@ -159,7 +160,8 @@ func measureBasics(ctx context.Context, o *options, e *ensemble, f *sampleSet) e
 	return nil
 }
 
-// underLoad measures each operation with the batching client, and leaves an empty tree.
+// measureThroughput measures create, set, get and delete with this program's load generator, and then deletes
+// the znodes that it created.
 func (e *ensemble) underLoad(ctx context.Context, o *options, f *sampleSet) error {
 	g, err := newGenerator(ctx, e.Servers, loadShape{connections, inFlight})
 	if err != nil {

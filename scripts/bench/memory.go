@@ -11,10 +11,11 @@ import (
 	"time"
 )
 
-// memory records the proportional set size (PSS) of the supervisor and the servers.
+// recordMemory records the total proportional set size (PSS) of the servers and their supervisor process.
 //
-// The embedded servers share their program's pages with this process, which lowers their PSS. This process's
-// share is added, which overestimates.
+// The embedded servers run the same executable as this benchmark, so some of their pages are charged to this
+// process. To compensate, this process's share of the executable is added, which slightly overestimates their
+// memory.
 func (e *ensemble) memory(f *sampleSet, row string) error {
 	total, err := e.footprint()
 	if err != nil {
@@ -24,7 +25,7 @@ func (e *ensemble) memory(f *sampleSet, row string) error {
 	return nil
 }
 
-// footprint returns the total PSS in bytes, as described for [ensemble.memory].
+// totalPSS returns the ensemble's memory use in bytes, as described for [ensemble.recordMemory].
 func (e *ensemble) footprint() (int64, error) {
 	supervisor, err := parentOf(e.Nodes[0].PID)
 	if err != nil {
@@ -103,7 +104,8 @@ func parentOf(pid int) (int, error) {
 	return strconv.Atoi(fields[1])
 }
 
-// statOf returns the fields of /proc/PID/stat after the name, the state first.
+// readProcStat returns the fields of /proc/PID/stat that follow the process name. Index 0 is the process
+// state.
 func statOf(pid int) ([]string, error) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {

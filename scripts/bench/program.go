@@ -34,6 +34,7 @@ func startProgram(ctx context.Context, name string, args ...string) (*program, e
 	return p, cmd.Start()
 }
 
+// runMeasurement sends line to the client and scans its reply into the pointers in numbers.
 func (p *program) ask(line any, numbers ...any) error {
 	_, err := fmt.Fprintln(p.in, line)
 	if err == nil {

@@ -16,10 +16,11 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// distinctPaths is the number of distinct paths that the summary must aggregate.
+// distinctPaths is the number of distinct paths that measureSummary sends through 'zooctl proxy --summary'.
 const distinctPaths = 10_000_000
 
-// runningProxy is 'zooctl proxy --summary'.
+// runningProxy is a 'zooctl proxy --summary' process. Listen holds its addresses, decoded from its first JSON
+// record.
 type runningProxy struct {
 	cmd    *exec.Cmd
 	lines  *json.Decoder
@@ -89,6 +90,7 @@ func measureProxy(ctx context.Context, o *options, stderr io.Writer, b *testbed)
 		r.table([]string{throughProxy, direct}), r.table([]string{throughHAProxy, direct})), nil
 }
 
+// route is a way to reach the servers, either directly or through a proxy.
 type route struct {
 	title   string
 	servers []string

@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/queue"
 )
 
-// The numbers of items and consumers in the queue measurements.
+// queueItems is the number of items in the queue at the start of each measurement.
 const queueItems = 4000
 
 var consumers = []int{1, 4, 16, 64}
@@ -132,9 +132,9 @@ func (s *trial) clear(ctx context.Context) error {
 	return err
 }
 
-// runConsumers opens a session for each consumer and passes it to begin. The consumers then call their f
-// concurrently in a loop, until the time is up or the queue is empty. It returns the number of successful
-// calls and the elapsed time.
+// runConsumers opens a session for each consumer and passes it to begin, which returns a function that
+// consumes one item. All consumers then call their functions in a loop, until s.duration has elapsed or the
+// queue is empty. runConsumers returns the number of successful calls and the elapsed time.
 func (s *trial) runConsumers(ctx context.Context, begin func(*ops.Conn) (f func(context.Context) error, err error)) (int, time.Duration, error) {
 	var takers []func(context.Context) error
 	for i := range s.consumers {
@@ -193,7 +193,8 @@ func (s *trial) consumeWithZooctl(ctx context.Context) (int, time.Duration, erro
 	})
 }
 
-// racing is ZooKeeper's own recipe: each consumer lists the queue and tries the items in order.
+// consumeWithStandardRecipe consumes items with ZooKeeper's standard queue recipe: each consumer lists the
+// queue and races the others to delete the first item.
 func (s *trial) racing(ctx context.Context) (int, time.Duration, error) {
 	return s.runConsumers(ctx, func(c *ops.Conn) (func(context.Context) error, error) {
 		return func(ctx context.Context) error {

@@ -14,7 +14,8 @@ import (
 // scaleFactor is the ratio between the large and the small size at which latency is measured.
 const scaleFactor = 100
 
-// The large sizes. Ideally, latency is the same as at 1/scaleFactor of each size.
+// The large sizes at which latency is measured. A server that scales well is as fast at these sizes as at
+// sizes that are scaleFactor times smaller.
 const (
 	manyNodes    = 1_000_000
 	manyChildren = 100_000 // of one parent
@@ -58,7 +59,7 @@ func measureScale(ctx context.Context, o *options, e *ensemble, f *sampleSet) er
 	return errors.Join(s.measureSessions(ctx), s.trees(ctx))
 }
 
-// measureSessions measures with many sessions, and with many watches on one znode.
+// measureSessions measures latency with few and with many sessions, all of which watch one znode.
 func (s *scale) measureSessions(ctx context.Context) error {
 	c := newSessionPool(s.e.Servers, "/scale/watched")
 	defer c.close()
@@ -107,7 +108,8 @@ func (s *scale) fire(ctx context.Context, c *sessionPool, watches int) error {
 	return nil
 }
 
-// trees measures with many children of one parent, and with many znodes.
+// measureTreeSizes measures latency as the total number of znodes grows, and as the number of children of one
+// parent grows.
 func (s *scale) trees(ctx context.Context) error {
 	steps := []struct {
 		what, below string
@@ -124,7 +126,7 @@ func (s *scale) trees(ctx context.Context) error {
 		if err := s.load.fill(ctx, st.below, st.count, width); err != nil {
 			return fmt.Errorf("%d %s: %w", st.count, st.what, err)
 		}
-		// Snapshots after so many writes must not disturb the measurement.
+		// Wait for the snapshots that these writes triggered, so that they do not disturb the measurement.
 		if err := pause(ctx, idleTime); err != nil {
 			return err
 		}
@@ -141,7 +143,7 @@ func (s *scale) trees(ctx context.Context) error {
 	return nil
 }
 
-// probe measures one set and one get of the same znode.
+// probe records the median latency of set and of get on one znode. at is the suffix for the row names.
 func (s *scale) probe(ctx context.Context, at string) error {
 	value := make([]byte, valueSize)
 	err := s.recordMedian(ctx, "set"+at, func() error {
@@ -183,7 +185,8 @@ func (s *scale) child(parent string) string {
 	return fmt.Sprintf("%s/probe-%d", parent, s.next)
 }
 
-// label returns a row name suffix. scaleTable pairs rows whose names differ only in count.
+// rowSuffix returns the part of a row name that describes the size, such as " | znodes | 10000". scaleTable
+// pairs rows whose names differ only in count.
 func label(what string, count int) string { return fmt.Sprintf(" | %s | %d", what, count) }
 
 // scaleTable renders Markdown with each engine's latency at both sizes and their ratio, followed by the ratio
@@ -211,7 +214,7 @@ func (r *results) scaleTable(engines []string) string {
 			continue
 		}
 		var n float64
-		_, _ = fmt.Sscan(count, &n) // label formatted it as an integer
+		_, _ = fmt.Sscan(count, &n) // rowSuffix formatted it as an integer
 		fmt.Fprintf(&b, "| %s | %s %s |", what, thousands(n), kind)
 		var columns [][]float64
 		for _, e := range engines {

@@ -10,11 +10,12 @@ import (
 
 // section is a table on the results page that is measured and replaced as a unit.
 type section struct {
-	parts   []string // any of these selects the section; the first is its name
+	parts   []string // the -only names that select the section; the first is also the section's name
 	measure measurement
 }
 
-// measurement returns the text of a section. It reports its progress to the writer.
+// measurement runs a section's benchmarks and returns the results as Markdown. It reports its progress to the
+// writer.
 type measurement func(context.Context, *options, io.Writer) (string, error)
 
 func (s *section) name() string { return s.parts[0] }
@@ -60,8 +61,8 @@ func (o *options) checkWholeSections() error {
 	return nil
 }
 
-// compareEngines returns a measurement that alternates between the engines. If most is positive, it limits
-// the number of rounds.
+// compareEngines returns a measurement that alternates between the embedded server and Apache ZooKeeper, and
+// formats the results with table. A positive limit caps the number of rounds.
 func compareEngines(most int, measure part, table func(*results, []string) string) measurement {
 	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		var r results
@@ -76,7 +77,8 @@ func compareEngines(most int, measure part, table func(*results, []string) strin
 	}
 }
 
-// untimed wraps a measurement that runs to completion regardless of -duration.
+// ignoringDuration wraps a measurement that does a fixed amount of work. It clears the -duration option so
+// that the results do not mention it.
 func untimed(measure measurement) measurement {
 	return func(ctx context.Context, o *options, stderr io.Writer) (string, error) {
 		one := *o

@@ -121,7 +121,7 @@ func (c *sessionPool) expectedEvents() int {
 	return c.events + 2*len(c.all)
 }
 
-// wait waits for a number of events.
+// waitForEvents blocks until the sessions have received the given total number of watch events.
 func (c *sessionPool) wait(ctx context.Context, events int) error {
 	return c.waitUntil(ctx, func() bool { return c.events >= events })
 }
@@ -160,7 +160,7 @@ func (c *sessionPool) keepAlive() {
 		all := c.all
 		c.mu.Unlock()
 		for _, r := range all {
-			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // listen reports a broken connection
+			_, _ = r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: wire.XidPing, Op: wire.OpPing})) // readFrames reports a broken connection
 		}
 	}
 }
@@ -177,7 +177,7 @@ func (c *sessionPool) close() {
 	c.wg.Wait()
 }
 
-// send writes one request; the session's reader gets the reply.
+// send writes one request without waiting for the reply.
 func (r *rawSession) send(op wire.Op, body wire.Record) error {
 	_, err := r.nc.Write(wire.Frame(&wire.RequestHeader{Xid: r.nc.NextXid(op), Op: op}, body))
 	return err
@@ -191,14 +191,14 @@ type loader struct {
 	dirs int
 }
 
-// A loader sends perRequest creates in each multi, and keeps up to loaderInFlight multis in flight.
+// A treeLoader sends createsPerMulti creates in each multi, and keeps up to loaderInFlight multis in flight.
 const (
 	perRequest     = 200
 	loaderInFlight = 8
 )
 
-// fill creates znodes below a path until there are count, with width znodes per parent, or under one parent if
-// width is 0.
+// fill creates znodes until the subtree at the given path contains count of them. If width is positive, they
+// are grouped under intermediate parents, width znodes to a group. Otherwise they are all direct children.
 func (l *loader) fill(ctx context.Context, below string, count, width int) error {
 	if l.made == nil {
 		l.made = make(map[string]int)
@@ -232,7 +232,8 @@ func (l *loader) fill(ctx context.Context, below string, count, width int) error
 	return l.submit(ctx, &ops, &waiting, 0)
 }
 
-// submit sends ops as one multi, then reads replies until *waiting <= most.
+// submit sends ops as one multi. It then reads replies until *waiting, the number of multis in flight, is at
+// most limit.
 func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, most int) error {
 	if err := l.nc.SetDeadline(time.Now().Add(ensembleTimeout)); err != nil {
 		return err

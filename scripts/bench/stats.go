@@ -13,12 +13,12 @@ type unit int
 
 const (
 	perSecond unit = iota // operations per second
-	seconds               // a time
+	seconds               // a duration
 	memoryUse             // in bytes
 	share                 // fraction of one CPU core
 )
 
-// sample is one measurement of one engine in one round.
+// sample is one measured value for one server engine (embedded or Apache) in one round of the benchmark.
 type sample struct {
 	row   string
 	unit  unit
@@ -106,7 +106,8 @@ func valuesOf(fs []sample) []float64 {
 	return all
 }
 
-// cell formats the median over all rounds, followed by the medians of the notes.
+// formatCell formats a table cell: the median of the samples from all rounds, followed by the medians of
+// their latency and CPU details.
 func cell(fs []sample) string {
 	if len(fs) == 0 {
 		return "–"

@@ -10,16 +10,16 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// task is one request of a load.
+// task is one request that the load generator sends.
 type task struct {
 	op   wire.Op
 	path string
 	body wire.Record
 }
 
-// stream is one session of a load. Each of its workers has one request pending. Servers answer a session in
-// order, so one goroutine serves all workers, and sends their next requests in one write. This leaves most of
-// the machine to the servers.
+// pipelinedSession is a session of the load generator. Each of its workers keeps one request in flight.
+// Servers reply in request order, so a single goroutine can serve all workers and batch their next requests
+// into one write. This keeps the generator cheap, and leaves most of the CPU to the servers.
 type stream struct {
 	rawSession
 

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// sweepRequests is the number of requests of the swept command, and so the number of runs with a fault.
+// sweepRequests is the number of requests that the benchmarked command sends. 'cluster run --sweep' reruns
+// the command once for each request, with a fault injected into that request.
 const sweepRequests = 20
 
 // measureSweep compares the overhead of one run of a sweep with 'cluster run -- true'. The fault is a negligible
@@ -25,7 +26,7 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 			want: fmt.Sprintf("%d runs: %[1]d passed", sweepRequests), runs: runs,
 		},
 	}
-	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1}) // like those of the sweep
+	cluster, status, err := localcluster.Temporary(ctx, localcluster.Spec{Size: 1}) // for timing the command alone, on the same kind of ensemble as in the sweep
 	if err != nil {
 		return "", err
 	}
@@ -36,7 +37,7 @@ func measureSweep(ctx context.Context, o *options, _ io.Writer, b *testbed) (str
 	empty, alone := cmds[0].times, cmds[1].times
 	var perRun, overhead []float64
 	for i, total := range cmds[2].times {
-		perRun = append(perRun, total/(sweepRequests+1)) // the baseline is a run too
+		perRun = append(perRun, total/(sweepRequests+1)) // +1 for the sweep's initial run without faults
 		overhead = append(overhead, perRun[i]-alone[i])
 	}
 	text := fmt.Sprintf("%s; one server, fsync off; medians of %d sweeps.\n\n", machine(), runs) +

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Each program has its own subtree, with at most as many znodes as it handles in about a minute.
+// Each benchmarked program gets its own subtree, sized so that the program finishes within about a minute.
 const (
 	ownTree   = "/trees/zooctl"
 	undoTree  = "/trees/undo"
@@ -31,12 +31,13 @@ type treeCommand struct {
 	argv     []string
 	status   int // expected exit code
 	isZooctl bool
-	lines    bool // it prints at least a line for each znode
-	quick    bool // it only reads, and is short enough to be repeated
-	acls     bool // compare it with a client that only reads the ACLs
+	lines    bool // the output must have at least one line per znode
+	quick    bool // the command only reads, and is fast enough to be run several times
+	acls     bool // compare the command with a client that only reads the ACLs
 }
 
-// treeCommands returns the commands, each after its baseline.
+// treeCommands returns the commands to benchmark. The order matters, because the table compares each command
+// with the nearest baseline row above it, such as 'zkCli.sh ls -R'.
 func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 	own := func(t treeCommand, args ...string) treeCommand {
 		if t.tree == "" {
@@ -74,14 +75,15 @@ func treeCommands(zooctl, zkCli, server string, znodes int) []treeCommand {
 	return all
 }
 
-// run runs the command once and checks its answer. It returns the wall time and the peak memory in bytes.
+// run runs the command once and checks its exit code and output. It returns the wall time and the peak memory
+// in bytes.
 func (t *treeCommand) run(ctx context.Context, dir string) (time.Duration, int64, error) {
 	out, err := os.Create(filepath.Join(dir, "out"))
 	if err != nil {
 		return 0, 0, err
 	}
 	defer out.Close()
-	defer func() { _ = os.Remove(out.Name()) }() // or the kernel writes it to disk during the next command
+	defer func() { _ = os.Remove(out.Name()) }() // otherwise the kernel would flush the file to disk during the next measurement
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, t.argv[0], t.argv[1:]...)
 	cmd.Env = append(os.Environ(), "HOME="+dir, "XDG_STATE_HOME=", "XDG_CONFIG_HOME=", "ZOO_LOG_DIR="+dir)

@@ -15,7 +15,7 @@ import (
 const (
 	treeWidth  = 1000 // children of each parent in a measured subtree
 	treeRounds = 3    // maximum number of rounds with 100,000 znodes
-	quickRuns  = 3    // measured runs of a quick command, after one that warms up the JVM
+	quickRuns  = 3    // measured runs of a repeatable command, after one run that warms up the server's JVM
 )
 
 // Titles of the baseline rows.
@@ -28,7 +28,8 @@ const (
 // memoryRow is the suffix for the row with the peak memory of a command.
 const memoryRow = ": memory"
 
-// measureTrees returns a part that runs commands which read or delete a subtree with a number of znodes.
+// measureTrees returns a benchmark of the commands that read or delete a whole subtree. znodes is the size of
+// zooctl's subtree.
 func measureTrees(znodes int) part {
 	return atFollower(func(ctx context.Context, o *options, e *ensemble, b *treeBed, f *sampleSet) error {
 		cmds := treeCommands(b.zooctl, zkCli(o.dist), b.server, znodes)
@@ -50,8 +51,8 @@ type treeBed struct {
 	conn                *ops.Conn
 }
 
-// atFollower connects all clients to the same follower. With random servers, some clients would get a cold
-// JVM and others a warm one.
+// atFollower returns a benchmark that runs measure with all clients connected to the same follower. With
+// random servers, some clients would get a cold JVM and others a warm one.
 func atFollower(measure func(context.Context, *options, *ensemble, *treeBed, *sampleSet) error) part {
 	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) (err error) {
 		dir, err := os.MkdirTemp("", "zooctl-bench-")
@@ -111,7 +112,7 @@ func (t *treeCommand) measure(ctx context.Context, c *ops.Conn, dir string, f *s
 	return nil
 }
 
-// growTrees creates the subtrees.
+// createTrees creates and populates the subtree that each command operates on.
 func growTrees(ctx context.Context, e *ensemble, c *ops.Conn, cmds []treeCommand) error {
 	leader, _, err := e.roles()
 	if err != nil {

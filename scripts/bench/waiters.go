@@ -14,7 +14,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/barrier"
 )
 
-// waiters is how many sessions wait at a barrier, and openings how often it is opened.
+// barrierWaiters is the number of sessions that wait at the barrier. barrierOpenings is the number of times
+// that it is opened.
 const (
 	waiters  = 1000
 	openings = 10
@@ -55,7 +56,8 @@ func (e *ensemble) sessions(ctx context.Context, n int) (all []*ops.Conn, err er
 	return all, nil
 }
 
-// timeBarrierOpen makes all sessions wait at a barrier, and then opens it.
+// timeBarrierOpen makes all sessions wait at a barrier, opens it, and returns the time until the last session
+// has passed.
 func (e *ensemble) timeBarrierOpen(ctx context.Context, opener *ops.Conn, all []*ops.Conn) (time.Duration, error) {
 	const path = "/barrier"
 	if err := barrier.Close(ctx, opener, path); err != nil {

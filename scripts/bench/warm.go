@@ -17,7 +17,7 @@ const (
 	warmTolerance  = 0.05
 )
 
-// warmed returns a part that warms up the servers before it runs measure.
+// withWarmUp returns a benchmark that warms up the servers before it runs measure.
 func warmed(measure part) part {
 	return func(ctx context.Context, o *options, e *ensemble, f *sampleSet) error {
 		if _, err := e.warmUp(ctx, o); err != nil {
@@ -27,8 +27,8 @@ func warmed(measure part) part {
 	}
 }
 
-// warmUp loads the servers until their processor time per request has stopped falling. It returns
-// that time for each batch, in seconds.
+// warmUp sends batches of requests until the servers' CPU time per request has stopped falling. It returns
+// the CPU time per request for each batch, in seconds.
 func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	if o.cold {
 		return nil, nil
@@ -52,7 +52,7 @@ func (e *ensemble) warmUp(ctx context.Context, o *options) ([]float64, error) {
 	return costs, g.clear(ctx)
 }
 
-// runBatch returns the processor time that the servers take for one batch.
+// runBatch sends one warm-up batch and returns the CPU time that the servers used for it.
 func (e *ensemble) runBatch(ctx context.Context, g *generator) (time.Duration, error) {
 	before, err := e.cpuTime()
 	if err != nil {

@@ -19,7 +19,8 @@ const watchWrites = 1000
 // etcdKey is the etcd key that the benchmarks read, write and watch.
 const etcdKey = "bench"
 
-// watcher is a program that prints changes, with the function that makes them.
+// watcher is a running program that prints the changes to a znode or etcd key. Its write function causes such
+// a change.
 type watcher struct {
 	command
 
@@ -102,7 +103,8 @@ func startTethered(ctx context.Context, argv ...string) (io.Reader, error) {
 	return out, nil
 }
 
-// ready writes until the program has printed something.
+// awaitReady writes a value repeatedly until the program prints it, which shows that its watch is
+// established.
 func (w *watcher) ready(ctx context.Context) error {
 	seen := make(chan error, 1)
 	go func() { seen <- w.read("ready") }() // returns at the latest when the program exits

@@ -16,11 +16,11 @@ import (
 	"github.com/creack/pty"
 )
 
-// The numbers of items.
+// The number of work items in each benchmark.
 const (
 	workItems     = 1000
 	parallelItems = 100 // GNU parallel is slow
-	slowItems     = 100 // they all run at once
+	slowItems     = 100 // one-second jobs, which all run at once
 	farItems      = 8000
 	smallBacklog  = 3000
 	largeBacklog  = 100_000
@@ -37,7 +37,8 @@ const (
 // costRow is the suffix of the row with the CPU time per item.
 const costRow = ": cost"
 
-// workLoad measures items per second and CPU time per item, on a queue or pool at path.
+// workLoad is one row of the worker benchmark. Its measure function returns items per second and CPU time per
+// item, and may create a queue or pool at path.
 type workLoad struct {
 	title   string
 	measure func(ctx context.Context, path string) (rate float64, cost time.Duration, err error)
@@ -118,8 +119,8 @@ func (b *testbed) workLoads(far string, length time.Duration) []workLoad {
 	}
 }
 
-// drainQueue measures a worker that runs job for each of a number of items, with or without a controlling
-// terminal.
+// drainQueue returns a function that fills a queue and then times 'zooctl queue work' as it runs job for each
+// item. slots is the number of concurrent jobs. If onTerminal is set, the worker gets a controlling terminal.
 func (b *testbed) drainQueue(onTerminal bool, items int, slots string, job ...string) func(context.Context, string) (float64, time.Duration, error) {
 	return func(ctx context.Context, path string) (float64, time.Duration, error) {
 		if err := b.feed(ctx, items, "queue", "push", path); err != nil {
@@ -185,8 +186,8 @@ func (b *testbed) topUpQueue(ctx context.Context, path string) error {
 	return b.feed(ctx, missing, "queue", "push", path)
 }
 
-// timeItems runs worker until it exits, or until waiter exits if that is not nil. The CPU time includes the
-// worker's descendants.
+// timeItems runs worker until it exits, or until waiter exits if that is not nil. It returns items per second
+// and CPU time per item, including the worker's descendants.
 func timeItems(items int, worker, waiter *exec.Cmd) (rate float64, cost time.Duration, err error) {
 	began := time.Now()
 	if err := worker.Start(); err != nil {
@@ -222,7 +223,7 @@ func (b *testbed) timeWorker(ctx context.Context, length time.Duration, argv ...
 		stopWorker(worker)
 		err = withStderr(worker, err)
 	}()
-	const startUp = 300 * time.Millisecond // time for the slots and their watchdogs to start
+	const startUp = 300 * time.Millisecond // time for the worker to start its helper processes
 	var marks [3]workMark
 	for i, wait := range []time.Duration{0, startUp, length} {
 		if err := pause(ctx, wait); err != nil {
@@ -244,7 +245,8 @@ type workMark struct {
 	used  time.Duration
 }
 
-// markNextItem waits until one more item is in the file done.
+// sampleAtNextItem waits until a job appends another item to the file named by done, and returns the progress
+// of worker pid at that moment.
 func markNextItem(ctx context.Context, done string, pid int) (workMark, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("no item was done"))
 	defer cancel()

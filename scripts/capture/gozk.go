@@ -92,7 +92,7 @@ func goZookeeper(ctx context.Context, p *proxy) error {
 	_, err = c.Set("/go", []byte("newer"), -1)
 	want("set after the cut", err, nil)
 	select {
-	case <-data: // the watch was set again
+	case <-data: // the client restored the watch after reconnecting
 	case <-ctx.Done():
 		return errors.New("the event after the cut did not come")
 	}

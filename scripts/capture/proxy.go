@@ -95,7 +95,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 	return frame, err
 }
 
-// cut closes the current connections, so that the client resumes its session on another.
+// dropConnections closes all open connections, so that the client resumes its session on the next server.
 func (p *proxy) cut() {
 	p.mu.Lock()
 	open := p.open
@@ -106,7 +106,8 @@ func (p *proxy) cut() {
 	}
 }
 
-// cutOn makes every write to cmd's stdout call cut.
+// dropOnOutput drops all connections whenever cmd writes to its stdout. This lets a client in another process
+// ask to be disconnected.
 func (p *proxy) cutOn(cmd *exec.Cmd) { cmd.Stdout = cutter{p} }
 
 type cutter struct{ p *proxy }

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
-// frameTimeout limits the wait for one frame. A timeout is treated as an overloaded server, not as a
-// difference.
+// frameTimeout limits the wait for one frame. A timeout is blamed on an overloaded server, and is not
+// reported as a difference between the ensembles.
 const frameTimeout = time.Minute
 
 // sessionTimeoutMillis is the longest session timeout that the servers grant.
@@ -24,7 +24,7 @@ type client struct {
 	nc       *raw.Conn
 	id       int64
 	password []byte
-	events   []reply // received, and not yet consumed
+	events   []reply // watch events received but not yet recorded
 }
 
 // dial opens a new session, or resumes the session with the given id and password.
@@ -48,7 +48,7 @@ func (c *client) send(op wire.Op, body []byte) (int32, error) {
 	return c.nc.Send(op, body)
 }
 
-// receive returns the reply with an xid, and keeps the events that come before it.
+// receive returns the reply with the given xid. Watch events that arrive before it are appended to c.events.
 func (c *client) receive(xid int32) (reply, error) {
 	return c.nc.Receive(xid, func(event reply) error {
 		c.events = append(c.events, event)

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// pair is the two ensembles to compare.
+// ensemblePair holds the two ensembles whose behaviour is compared.
 type pair struct{ one, other *ensemble }
 
-// maxAttempts limits the attempts at a sequence on an overloaded ensemble.
+// maxAttempts limits how often a sequence is attempted if it fails because an ensemble is overloaded.
 const maxAttempts = 20
 
 // compare runs a sequence on both ensembles. It returns a description of the first difference, or "".
@@ -42,10 +42,11 @@ func (p pair) difference(s sequence, one, other []string) string {
 	return ""
 }
 
-// minRepeats is how often a difference must repeat.
+// minRepeats is the number of consecutive runs that must show a difference before it counts as reproducible.
 const minRepeats = 2
 
-// differsReproducibly reports whether a sequence has a reproducible difference.
+// reproducibleDifference runs a sequence minRepeats times. It returns a description of the difference if
+// every run shows one, and "" otherwise.
 func (p pair) differsReproducibly(s sequence) (string, error) {
 	var found string
 	for range minRepeats {

@@ -7,7 +7,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Digest credentials. superPair is the superuser's USER:PASSWORD on both ensembles.
+// Digest credentials. superuserAuth is the superuser's USER:PASSWORD on both ensembles. The others are the
+// ACL IDs of the superuser and of an ordinary user, ann.
 const (
 	superPair   = "super:secret"
 	superDigest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4="
@@ -17,15 +18,15 @@ const (
 // quota is the path of the quota for the sequence's root znode.
 const quota = "/zookeeper/quota" + root
 
-// generator generates random steps.
+// generator generates the random steps of a sequence, which both ensembles then run.
 type generator struct {
 	*rand.Rand
 	older                       bool
 	once, persistent, recursive bool // watch types that the sequence may use
 }
 
-// newSequence generates the sequence for a seed and a sequence number. If older is true, it avoids behaviour
-// that differs in ZooKeeper 3.8.
+// newSequence generates the sequence of steps for a seed and a sequence number. If isZK38 is true, it avoids
+// behaviour in which ZooKeeper 3.8 differs from 3.9.
 func newSequence(seed, number uint64, older bool) sequence {
 	m := generator{Rand: rand.New(rand.NewPCG(seed, number)), older: older, once: true, persistent: true, recursive: true}
 	if older { // before 3.9, a client's new watch on a path replaced its watches of other types
@@ -51,7 +52,8 @@ func newSequence(seed, number uint64, older bool) sequence {
 // pick returns a random element of all.
 func pick[T any](m generator, all ...T) T { return all[m.IntN(len(all))] }
 
-// path returns one of a few paths, so that steps collide; rarely an invalid one.
+// path returns a random path from a small set, so that steps often touch the same znodes. Occasionally it
+// returns an invalid path or a system path.
 func (m generator) path() string {
 	if m.IntN(25) == 0 {
 		return pick(m, "", "x", root+"/", root+"//a", root+"/a/", root+"/.", root+"/a/..", root+"/\x01", root+"/\u009f", root+"/\uf8ff", root+"/a\x00b",
@@ -61,7 +63,8 @@ func (m generator) path() string {
 		"/0000000000", "/s0000000000", "/s0000000001", "/a/s0000000001", "/a/s0000000002")
 }
 
-// privatePath returns a path whose Stat no other sequence changes.
+// privatePath is like path, but excludes the znodes that all sequences share, whose Stat a concurrent
+// sequence could change.
 func (m generator) privatePath() string {
 	for {
 		if p := m.path(); p != "/" && p != "/zookeeper" && p != "/zookeeper/quota" && p != "/zookeeper/config" && p != "" {
@@ -116,7 +119,7 @@ func (m generator) create() (wire.Op, wire.CreateRequest, int64) {
 	return op, r, ttl
 }
 
-// change returns one write, which may also be part of a multi.
+// writeOp returns a random create, setData or delete, to be sent alone or in a multi.
 func (m generator) change() wire.MultiOp {
 	switch m.IntN(10) {
 	case 0, 1, 2, 3, 4:
@@ -128,7 +131,8 @@ func (m generator) change() wire.MultiOp {
 	return wire.MultiOp{Op: wire.OpDelete, Path: m.path(), Version: m.version()}
 }
 
-// multi returns a multi. Before 3.8.2, only the flags determined the kind of znode that it creates.
+// multi returns a random multi request. For ZooKeeper 3.8 it avoids creates whose opcode contradicts their
+// flags, because before 3.8.2 only the flags determined the kind of znode.
 func (m generator) multi() wire.Record {
 	var r wire.MultiRequest
 	for range m.IntN(6) {
@@ -163,7 +167,8 @@ func (m generator) multiRead() wire.Record {
 	return &r
 }
 
-// limits sets a quota as zkCli.sh does.
+// setQuotaStep returns a step that sets a random quota on the sequence's root, by creating the same znodes as
+// zkCli.sh.
 func (m generator) limits() step {
 	one := func(path, data string) wire.MultiOp {
 		return wire.MultiOp{Op: wire.OpCreate, Create: wire.CreateRequest{Path: path, Data: []byte(data), ACL: wire.WorldACL()}}
@@ -193,7 +198,7 @@ func (m generator) step() step {
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchPersistent}
 	case n < 79 && m.recursive:
 		s.op, s.record = wire.OpAddWatch, &wire.AddWatchRequest{Path: m.privatePath(), Mode: wire.WatchRecursive}
-	case n < 82 && !m.older: // 3.8.0 also considers other clients' watches and other watch types
+	case n < 82 && !m.older: // skipped for 3.8.0, whose result also depends on other clients' watches and other watch types
 		s.op, s.record = pick(m, wire.OpRemoveWatches, wire.OpCheckWatches), &wire.WatchesRequest{Path: m.privatePath(), Type: wire.WatcherType(1 + m.IntN(3))}
 	case n < 84:
 		s.op, s.record = opRearm, m.watches()

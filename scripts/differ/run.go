@@ -13,21 +13,21 @@ import (
 	"github.com/zooctl/zooctl/scripts/internal/raw"
 )
 
-// ensemble is one of the two that are compared.
+// ensemble is a running ensemble under comparison: either zooctl's embedded servers or Apache ZooKeeper.
 type ensemble struct {
 	name   string
 	addrs  []string
 	leader int  // index in addrs
-	older  bool // ZooKeeper 3.8, which differs from 3.9 in a few answers
+	older  bool // ZooKeeper 3.8, whose replies differ from those of 3.9 in a few cases
 	runs   atomic.Uint32
 }
 
-// run is one sequence on one ensemble.
+// sequenceRun is the state of one execution of a sequence of steps on one ensemble.
 type run struct {
 	*tape
 	e       *ensemble
 	seq     sequence
-	admin   *client // superuser session on the leader, whose tree Apache checks writes against
+	admin   *client // superuser session; connected to the leader, because Apache validates writes against the leader's tree
 	clients [clients]*client
 	closed  [clients]bool // whether each client has closed its session
 	writes  []int64       // zxids of the writes so far
@@ -96,8 +96,8 @@ func (r *run) do(s step) error {
 	return r.request(s, c)
 }
 
-// move opens the client's session or resumes it on another server. Unless s is an opMove, it then sends the
-// request of s.
+// connectClient opens the client's session, or resumes it on another server. Unless s is an opMove, it then
+// sends the step's request.
 func (r *run) move(s step, c *client) error {
 	server := r.seq.initialServers[s.client]
 	id := int64(0)

@@ -10,8 +10,9 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest"
 )
 
-// states describes server state that the sequences do not cover: the Stat of /zookeeper/config on each
-// server, and the mntr metrics that are specific to the leader or to quotas.
+// describeServerState returns lines of text for comparing the state that the random request sequences do not
+// cover: the Stat of /zookeeper/config on each server, and the mntr metrics that are specific to the leader
+// or to quotas. It also sets e.leader.
 func (e *ensemble) states() ([]string, error) {
 	var lines []string
 	names := make([]map[string]struct{}, len(e.addrs)) // metric names, by server

@@ -7,10 +7,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Pseudo-opcodes for steps that are not plain requests, and the dimensions of a sequence.
+// Pseudo-opcodes for steps that are not plain requests, and the number of clients and servers in a sequence.
 const (
 	opMove   wire.Op = -100 // the client resumes its session on another server
-	opRearm  wire.Op = -101 // setWatches2, relative to an earlier write of the sequence
+	opRearm  wire.Op = -101 // the client sends setWatches2 with the zxid of an earlier write
 	clients          = 3
 	servers          = 3
 	rootSize         = len(root)
@@ -20,13 +20,13 @@ const (
 // substituted in encoded requests.
 const root = "/d-00000000"
 
-// step is one step of a sequence.
+// step is one action by one client, usually a request.
 type step struct {
 	client int
 	op     wire.Op
 	record wire.Record
 	server int // for opMove: index of the target server
-	since  int // for opRearm: index of the last write that the client has seen
+	since  int // for opRestoreWatches: index of the last write that the client claims to have seen
 }
 
 // String describes the step in enough detail to reproduce it.

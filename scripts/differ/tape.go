@@ -10,7 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// tape records the outcomes of a sequence as text, which is equal for ensembles that behave the same.
+// outcomeLog records the replies and watch events of a sequence, with one line of text per step. Ensembles
+// that behave the same produce identical lines after normalization.
 type tape struct {
 	root     string
 	older    bool
@@ -35,7 +36,7 @@ var zxidMarker = regexp.MustCompile(`<z\d+>`)
 func (t *tape) normalizedLines() []string {
 	text := strings.ReplaceAll(strings.Join(t.lines, "\n"), t.root, root)
 	number := func(s string) int64 {
-		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // the zxid function writes valid numbers
+		n, _ := strconv.ParseInt(s[2:len(s)-1], 10, 64) // markZxid writes only valid numbers
 		return n
 	}
 	var all []int64
@@ -50,6 +51,7 @@ func (t *tape) normalizedLines() []string {
 	}), "\n")
 }
 
+// markZxid formats a zxid as a marker that normalizedLines later replaces with the zxid's rank.
 func zxid(z int64) string {
 	if z <= 0 {
 		return fmt.Sprint(z)
@@ -57,8 +59,9 @@ func zxid(z int64) string {
 	return fmt.Sprintf("<z%d>", z)
 }
 
-// reply records a reply. Unless exact is true, its zxid may come from another sequence, so reply records only
-// whether it is behind last.
+// recordReply records a reply. Its zxid is recorded only if exact is true. Otherwise a concurrent sequence
+// may have advanced the zxid, so recordReply notes only whether it is lower than last, the zxid of this
+// sequence's latest write.
 func (t *tape) reply(op wire.Op, r reply, exact bool, last int64) {
 	at := zxid(r.Zxid)
 	switch {
@@ -157,6 +160,8 @@ func (t *tape) stat(d *wire.Decoder) string {
 		s.Version, s.Cversion, s.Aversion, owner, s.DataLength, s.NumChildren, t.time(s.Czxid, s.Ctime)+t.time(s.Mzxid, s.Mtime))
 }
 
+// checkTimestamp remembers the timestamp of a transaction. It returns a note if an earlier reply gave another
+// timestamp for the same zxid, and "" otherwise.
 func (t *tape) time(zxid, ms int64) string {
 	if known, ok := t.times[zxid]; ok && known != ms {
 		return fmt.Sprintf(" of another time by %d ms", ms-known)

@@ -52,7 +52,7 @@ func write(dir string) error {
 	return nil
 }
 
-// pages adds the manual page of c and of the commands below it.
+// addManPages adds the man pages of c and all its subcommands to files, by file name.
 func pages(c *cobra.Command, files map[string][]byte) {
 	for _, sub := range c.Commands() {
 		pages(sub, files)
@@ -72,7 +72,7 @@ func page(c *cobra.Command, name string) []byte {
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escape(cmd.Synopsis(c)))
 	b.WriteString(".SH DESCRIPTION\n")
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(c.Long), "\n\n") {
-		if strings.Contains("\n"+paragraph, "\n ") { // a list
+		if strings.Contains("\n"+paragraph, "\n ") { // preserve the line breaks of an indented list
 			fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", escape(paragraph))
 		} else {
 			fmt.Fprintf(&b, ".PP\n%s\n", escape(paragraph))
@@ -83,7 +83,7 @@ func page(c *cobra.Command, name string) []byte {
 		listCommands(&b, c)
 	}
 	flags := c.LocalFlags().FlagUsages()
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) { // a description may begin with the name of the value
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) { // remove the "VALUE: " prefix of a description, which repeats the flag's value name
 		value, _ := pflag.UnquoteUsage(f)
 		flags = strings.Replace(flags, "  "+value+": ", "  ", 1)
 	})

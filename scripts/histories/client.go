@@ -91,7 +91,7 @@ func (c *client) openSession(ctx context.Context) error {
 	return c.rearm()
 }
 
-// setDeadline sets the deadline of the connection.
+// setDeadline sets a random timeout for the next request, or a one-minute timeout if c.longTimeout is set.
 func (c *client) setDeadline() {
 	wait := minClientTimeout + time.Duration(c.rng.Int64N(int64(maxClientTimeout-minClientTimeout)))
 	if c.longTimeout {

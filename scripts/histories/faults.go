@@ -11,8 +11,8 @@ import (
 // faultGenerator generates a random fault of one kind for an ensemble of the given size.
 type faultGenerator func(rng *rand.Rand, size int) chaos.Fault
 
-// faultOn returns a generator that applies f to a randomly chosen selector. The selector "any" means a random
-// server.
+// faultOn returns a generator that applies the fault f to the servers chosen by a random element of
+// selectors, such as "leader" or "minority". The selector "any" means one random server.
 func faultOn(f chaos.Fault, selectors ...string) faultGenerator {
 	return func(rng *rand.Rand, size int) chaos.Fault {
 		selector := chaos.Pick(rng, selectors)
@@ -44,7 +44,8 @@ func fullMix(size int) chaos.Mix {
 	))
 }
 
-// partition divides the servers in two, sometimes in one direction.
+// partition returns a fault that splits the servers into two random groups. One time in three, it blocks
+// traffic in only one direction.
 func partition(rng *rand.Rand, size int) chaos.Fault {
 	f := chaos.Fault{Kind: chaos.Partition, OneWay: rng.IntN(3) == 0}
 	for _, i := range rng.Perm(size)[:1+rng.IntN(size-1)] {
@@ -66,8 +67,8 @@ func mixOf(size int, generators []faultGenerator) chaos.Mix {
 	}
 }
 
-// faultDuration draws how long a fault lasts: mostly briefly, sometimes beyond a client's timeout, rarely beyond a
-// session timeout.
+// faultDuration returns a random duration for a fault. Most are short, some exceed a client's request
+// timeout, and a few exceed the session timeout.
 func faultDuration(rng *rand.Rand) time.Duration {
 	switch n := rng.IntN(40); {
 	case n == 0:

@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// znode is the state of one znode in the Porcupine model.
+// znode is the state of one znode in the model that the Porcupine linearizability checker uses.
 type znode struct {
 	exists  bool
 	version int32
@@ -77,7 +77,7 @@ func model() porcupine.Model {
 		Init: func() []any { return []any{znode{}} },
 		Step: func(state, input, _ any) []any {
 			z, _ := state.(znode)   // Init and nextStates return only znode values
-			r, _ := input.(*record) // operations sets every Input to a *record
+			r, _ := input.(*record) // operationsByPath sets every Input to a *record
 			return z.nextStates(r)
 		},
 		DescribeOperation: func(input, _ any) string {

@@ -22,8 +22,8 @@ type nemesis struct {
 	killed   int      // total number of servers killed
 }
 
-// run injects faults until enough returns true or deadline ends, and then heals all of them. A server that does
-// not come back is an error.
+// run injects rounds of faults, and heals them after each round. It stops when enough returns true or the
+// context deadline is done. It returns an error if a server does not recover.
 func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 	for round := range n.schedule {
 		if deadline.Err() != nil || enough() {
@@ -33,7 +33,7 @@ func (n *nemesis) run(ctx, deadline context.Context, enough func() bool) error {
 		for _, f := range round.Faults {
 			err := n.inject(ctx, f)
 			n.actions = append(n.actions, fmt.Sprintf("%v %v: %v", n.log.now(), f, err))
-			if err != nil && !errors.Is(err, localcluster.ErrNoNode) { // there may be no leader now
+			if err != nil && !errors.Is(err, localcluster.ErrNoNode) { // ErrNoNode means that no server was selected, as with "leader" during an election
 				return fmt.Errorf("%v: %w", f, err)
 			}
 			await.Pause(deadline, f.Lasts)

@@ -12,8 +12,9 @@ import (
 // acknowledged reports whether r is a write that is known to have succeeded.
 func acknowledged(r *record) bool { return r.writes() && r.Outcome == done }
 
-// forEachWithFloor calls f for each record in rs, which must be sorted by call time. floor is the write with
-// the highest zxid among those acknowledged before r was called, or a zero record.
+// forEachWithLastAcked calls f for each record r in rs, which must be sorted by call time. It also passes the
+// write with the highest zxid among those acknowledged before r was called, or a zero record if there is
+// none.
 func forEachWithFloor(writes, rs []*record, f func(r, floor *record)) {
 	acked := slices.Clone(writes)
 	slices.SortStableFunc(acked, func(a, b *record) int { return cmp.Compare(a.Return, b.Return) })
@@ -72,15 +73,16 @@ func codeText(c wire.Code) string {
 	return " " + c.Error()
 }
 
-// effect is a write whose zxid is known.
+// appliedWrite is a write that is known to have been applied, with its zxid.
 type effect struct {
 	zxid   int64
 	by     *record
 	exists bool // whether the znode exists after the write
 }
 
-// effects returns the writes known to have been applied to each znode, sorted by zxid. A write is known if it
-// was acknowledged or a client read its value. bad lists the reads that contradict the writes.
+// appliedWrites returns the writes known to have been applied to each znode, sorted by zxid. A write is known
+// if it was acknowledged or a client read its value. The second result describes the reads that contradict
+// the writes.
 func effects(h []record) (known map[string][]effect, bad []string) {
 	wrote := map[string]*record{} // by path and value
 	known = map[string][]effect{}
@@ -132,7 +134,7 @@ func effects(h []record) (known map[string][]effect, bad []string) {
 // reply.
 func checkSnapshots(h []record) []string {
 	known, bad := effects(h)
-	doubt := map[string]bool{} // znodes with deletes of unknown outcome, which leave no trace
+	doubt := map[string]bool{} // znodes with a delete of unknown outcome, for which NoNode may be correct
 	for i := range h {
 		doubt[h[i].Path] = doubt[h[i].Path] || (h[i].Kind == remove && h[i].Outcome == unknown)
 	}

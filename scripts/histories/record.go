@@ -41,7 +41,8 @@ const (
 	unknown outcome = "unknown" // it may have been applied, or may be applied later
 )
 
-// record is one operation or event of a client. Each client's records are in chronological order.
+// record is one entry in a history: an operation, watch event or session change that a client observed. Each
+// client's records are in chronological order.
 type record struct {
 	Client  int           `json:"client"`
 	Session int64         `json:"session"`
@@ -62,7 +63,7 @@ type record struct {
 	Timeout time.Duration `json:"timeout,omitempty"` // negotiated session timeout
 }
 
-// never is later than every time.
+// never is a timestamp that is later than all others. It marks something that did not happen during the test.
 const never = time.Duration(math.MaxInt64)
 
 // writes reports whether r is a write.
@@ -128,7 +129,7 @@ func byClient(h []record) map[int][]*record {
 	return m
 }
 
-// byCall returns the records that satisfy fits, sorted by call time.
+// filterAndSortByCall returns the records for which keep returns true, sorted by call time.
 func byCall(h []record, fits func(*record) bool) []*record {
 	var some []*record
 	for i := range h {

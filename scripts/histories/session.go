@@ -30,8 +30,8 @@ func checkSessions(h []record) []string {
 	return bad
 }
 
-// checkWatches finds replies that show the change of a watched znode before its event
-// has come.
+// checkWatches finds replies that reveal a change to a watched znode before the client has received the watch
+// event.
 func checkWatches(h []record) []string {
 	var bad []string
 	for _, mine := range byClient(h) {
@@ -111,8 +111,9 @@ type lifetime struct {
 	lastAlive, deadBy time.Duration
 }
 
-// lifetimes returns the lifetime of every session. Only writes and new connections count, because they go through
-// the log: a lagging server still answers reads of an expired session.
+// lifetimes returns the lifetime of every session. Only writes and successful connects prove that a session
+// was alive, because they go through the replicated log. A lagging server may still answer reads for an
+// expired session.
 func lifetimes(h []record) map[int64]lifetime {
 	all := map[int64]lifetime{}
 	for i := range h {

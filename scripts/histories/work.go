@@ -11,7 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// The znodes of one round, below its root.
+// The workload's znodes, below a common root: keyCount plain znodes, a parent each for sequential and
+// ephemeral znodes, and a pair of twins. maxPaddingBytes is the padding of the largest values.
 const (
 	keys     = 5
 	sequence = "/s"
@@ -39,7 +40,7 @@ func (w *worker) run(ctx context.Context) {
 	}
 }
 
-// randomOperation runs one operation, chosen by percentage.
+// randomOperation runs one randomly chosen operation. The thresholds are cumulative percentages.
 func (w *worker) randomOperation(ctx context.Context) {
 	path := key(w.root, w.rng.IntN(keys))
 	switch p := w.rng.Float64() * 100; {
@@ -90,13 +91,14 @@ func (w *worker) ifConnected(f func()) {
 	}
 }
 
-// uniqueValue returns a unique value.
+// uniqueValue returns a value that no other write uses, so that each read can be traced to a write.
 func (w *worker) uniqueValue() string {
 	w.n++
 	return fmt.Sprintf("%d.%d", w.id, w.n)
 }
 
-// padded returns a value with padding; most are short.
+// padded appends spaces to value, to vary the size of writes. Their number is derived from a hash of the
+// value, so that unpadded can verify it. About one value in 100 is large.
 func padded(value string) []byte {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(value)) // never fails, by its documentation
@@ -250,13 +252,13 @@ func (w *worker) multi(m *wire.MultiRequest, rs []record) {
 	d := wire.NewDecoder(got.Body)
 	results.Decode(&d)
 	if d.Err() != nil || len(results.Results) != len(rs) {
-		return // refused as a whole
+		return // the multi was rejected without per-operation results
 	}
 	for i, r := range rs {
 		res := results.Results[i]
 		failed := res.Op == wire.OpError
 		if failed && (res.Err == wire.CodeRuntimeInconsistency || (res.Err == wire.CodeOK && r.Kind != check)) {
-			continue // the other operations of a refused multi have no outcome
+			continue // this operation was rolled back or skipped because another one failed
 		}
 		got.Err = res.Err
 		r.Made = res.Stat.Version

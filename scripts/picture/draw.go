@@ -52,7 +52,7 @@ func draw(screen *vt.SafeEmulator) []byte {
 	return b.Bytes()
 }
 
-// drawSpan draws text of one style that takes n columns.
+// drawSpan draws a run of text in one style, which starts at cell (x, y) and is n columns wide.
 func drawSpan(b *bytes.Buffer, style uv.Style, text string, x, y, n int) {
 	front, back := colour(style.Fg, textColour), colour(style.Bg, backgroundColour)
 	if style.Attrs&uv.AttrReverse != 0 {
@@ -82,7 +82,8 @@ var ansiColours = []string{
 	"#6b7482", "#ff8a93", "#b5e08f", "#f0cf8e", "#86c6ff", "#dba1f0", "#6fd3e0", "#ffffff",
 }
 
-// colour converts a terminal colour to CSS notation. It returns usual if c is nil.
+// cssColour converts a terminal colour to CSS notation. It returns fallback if c is nil, which means the
+// terminal's default colour.
 func colour(c color.Color, usual string) string {
 	switch c := c.(type) {
 	case nil:

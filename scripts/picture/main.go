@@ -24,7 +24,8 @@ const (
 	rows    = 16
 )
 
-// step types keys once the screen matches the regular expression wait.
+// step is one interaction with the demo: wait until the screen matches the regular expression waitFor, and
+// then type keys.
 type step struct{ wait, keys string }
 
 // script lists the steps that produce the screenshot.

@@ -54,6 +54,7 @@ func (e *Ensemble) RunAdvice(t *testing.T, files []string) {
 // hintOutputKey is the testscript value key for the output in which follow last found a hint.
 type hintOutputKey struct{}
 
+// cmdFollow implements the script command "follow", which [Ensemble.RunAdvice] describes.
 func follow(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) == 0 {
 		ts.Fatalf("usage: follow STEP [WORD=VALUE…] [exits=STATUS] [while=SCRIPT | via=SCRIPT]")

@@ -7,7 +7,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire/wiretest/faultproxy"
 )
 
-// AsKeeper returns the ensemble behind proxies that imitate ClickHouse Keeper.
+// AsKeeper returns a copy of e whose scripts connect through proxies that imitate ClickHouse Keeper.
 func (e *Ensemble) AsKeeper(t *testing.T) *Ensemble {
 	t.Helper()
 	rules := faultproxy.Keeper(true)

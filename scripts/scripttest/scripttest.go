@@ -37,8 +37,8 @@ func Main(m *testing.M) {
 	testscript.Main(m, map[string]func(){"zooctl": func() { os.Exit(cmd.Main(wrapInShell(os.Args[1:]))) }})
 }
 
-// wrapInShell turns a command line into a 'zooctl shell -c' line if the script runs in shell mode. It leaves shell and
-// demo as they are.
+// wrapInShell rewrites zooctl's arguments to run through 'zooctl shell -c' if the script runs in "shell" mode
+// (see [Ensemble.Run]). The "shell" and "demo" commands are not rewritten.
 func wrapInShell(args []string) []string {
 	if os.Getenv("VIA") != "shell" || len(args) == 0 || args[0] == "shell" || args[0] == "demo" {
 		return args
@@ -118,7 +118,7 @@ func (e *Ensemble) params(t *testing.T, mode string, update bool, files []string
 			env.Setenv("VIA", mode)
 			env.Setenv("DATADIRS", samples)
 			env.Setenv("ENGINE", e.engine)
-			env.Setenv("GORACE", "atexit_sleep_ms=0") // or every process costs a second under -race
+			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise the race detector delays each process's exit by a second
 			killIfStuck(env)
 			return shortHome(env, homePattern)
 		},
@@ -152,8 +152,8 @@ func sampleDir() (string, error) {
 	return filepath.Join(dir, "testdata", "datadir"), err
 }
 
-// condition lets a script declare its engine: [apache] skip 'REASON', or [embedded] skip 'REASON'.
-// [netns] holds where a script can make network namespaces.
+// condition evaluates a testscript condition. [apache] and [embedded] are true if the ensemble uses that
+// server engine. [netns] is true if scripts can create network namespaces.
 func (e *Ensemble) condition(name string) (bool, error) {
 	if name == "netns" {
 		return exec.Command("unshare", "-rn", "ip", "link", "add", "type", "veth").Run() == nil, nil
@@ -164,8 +164,8 @@ func (e *Ensemble) condition(name string) (bool, error) {
 	return name == e.engine, nil
 }
 
-// shortHome gives a script its own home, with a path short enough for a socket, and removes its clusters at
-// the end.
+// setUpHome gives a script its own home directory, with a path short enough for a Unix socket. When the
+// script finishes, its local clusters are shut down and the directory is removed.
 func shortHome(env *testscript.Env, pattern string) error {
 	home, err := os.MkdirTemp("", pattern)
 	if err != nil {
@@ -195,8 +195,8 @@ func shortHome(env *testscript.Env, pattern string) error {
 	return nil
 }
 
-// exits runs a command and checks its exit code, as in "exits 66 zooctl get /x". Use the stdout and stderr
-// commands to check its output.
+// cmdExits implements the script command "exits", which runs a program and checks its exit code, as in "exits
+// 66 zooctl get /x". Use the stdout and stderr commands to check its output.
 func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits STATUS COMMAND [ARG…]")
@@ -215,8 +215,8 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// hide returns a script command that revokes everyone's read permission on the given znodes. "! hide"
-// restores it.
+// newHideCmd returns the script command "hide", which revokes everyone's read permission on the given znodes.
+// "! hide" restores it.
 func hide(conn *ops.Conn) func(ts *testscript.TestScript, neg bool, args []string) {
 	return func(ts *testscript.TestScript, neg bool, args []string) {
 		acl := wire.WorldACL()

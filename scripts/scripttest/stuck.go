@@ -24,7 +24,7 @@ func killIfStuck(env *testscript.Env) {
 	var report strings.Builder
 	go func() {
 		defer close(stopped)
-		// Go programs print their stacks on SIGQUIT.
+		// Send SIGQUIT first, so that Go programs print their stacks, and then SIGKILL every second.
 		for wait, signal := scriptTimeout, syscall.SIGQUIT; ; wait, signal = time.Second, syscall.SIGKILL {
 			select {
 			case <-ended:

@@ -16,7 +16,8 @@ const maxRecentFaults = 60
 // maxFaultsPerRule is the number of recent faults that [Injector.Faults] returns.
 const maxFaultsPerRule = 10
 
-// Injector applies rules to the requests of all connections.
+// Injector decides which fault rule, if any, applies to each request, and counts how often the rules match
+// and fire. It is shared by all connections of a proxy and is safe for concurrent use.
 type Injector struct {
 	seed uint64
 
@@ -42,10 +43,11 @@ type Active struct {
 	random  *rand.Rand // one generator per rule, so that the nth match has the same outcome in every run
 }
 
-// Effect returns a channel that is closed when the rule first takes effect.
+// TookEffect returns a channel that is closed when the proxy has first carried out the rule's fault.
 func (a *Active) Effect() <-chan struct{} { return a.effect }
 
-// MarkEffect closes [Active.Effect].
+// MarkEffect records that the proxy has carried out the rule's fault, by closing the channel that TookEffect
+// returns. It may be called repeatedly.
 func (a *Active) MarkEffect() { a.markEffect() }
 
 // Context returns the context that the rule was added with.
@@ -56,7 +58,7 @@ type Fault struct {
 	traffic.Origin
 
 	Rule  *Rule
-	Match int64 // 1 for the first request that the rule has matched
+	Match int64 // position of the request among the rule's matches, starting at 1
 	Op    wire.Op
 	Path  string
 }
@@ -139,8 +141,8 @@ func (in *Injector) Choose(request *traffic.Request) (c Choice) {
 	return c
 }
 
-// countTaken counts a request that an earlier rule has taken as a match of the "at N" rules. Otherwise a rule
-// "at 2" that follows a rule "at 1" would fire on the third request.
+// countShadowedMatches counts request as a match of the given "at N" rules, although an earlier rule has
+// already fired for it. Otherwise a rule "at 2" that follows a rule "at 1" would fire on the third request.
 func (in *Injector) countTaken(rules []*Active, request *traffic.Request) {
 	for _, a := range rules {
 		if a.Rule.at > 0 && a.Rule.Match(request) != nil {
@@ -167,16 +169,18 @@ func (in *Injector) countMatch(c *Choice, a *Active, request *traffic.Request, s
 	m := match{a, Fault{request.Origin, r, t.Matched, step.Op, step.Path}}
 	if r.once && r.Action == LoseReply && request.Writes() {
 		c.undecided = append(c.undecided, m)
-		return t.Fired == 0 // the rule skips a second rejected write, so later rules must see the request
+		return t.Fired == 0 // after dropping one rejected write's reply, the rule may let this one pass, so try later rules too
 	}
 	in.fire(m)
 	c.Active = a
 	return true
 }
 
-// ChooseAtReply returns the "lose-reply … once" rule that drops the reply to a write, or nil. A write that
-// the server rejected does not use up the rule. Each rule drops only one rejection, because a client that
-// retries must eventually see the error.
+// ChooseAtReply returns the "lose-reply … once" rule that drops the reply to a write, or nil.
+//
+// Such a rule is meant to lose the reply to a write that was applied, so a write that the server rejected
+// does not use it up. The rule also drops the reply to the first rejected write, but not to later ones,
+// because a client that retries must eventually see the error.
 func (in *Injector) ChooseAtReply(c *Choice, refused bool) *Active {
 	in.mu.Lock()
 	defer in.mu.Unlock()

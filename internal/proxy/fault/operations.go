@@ -20,7 +20,7 @@ var commandNames = map[string]wire.Op{
 	"get": wire.OpGetData, "set": wire.OpSetData, "ls": wire.OpGetChildren, "rm": wire.OpDelete, "stat": wire.OpExists,
 }
 
-// operations returns the operations that are allowed in a rule and satisfy test.
+// filterOperations returns the opcodes that a fault rule may refer to and for which test returns true.
 func operations(test func(wire.Op) bool) (ops []wire.Op) {
 	for op := wire.OpCloseSession; op <= wire.OpWhoAmI; op++ {
 		if (op.Requested() || op == wire.OpCheck || op == wire.OpCreateSession) && test(op) {

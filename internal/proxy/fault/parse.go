@@ -14,10 +14,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Grammar is the form of a rule.
+// Grammar is the syntax of a fault rule, as shown in help and error messages.
 const Grammar = "ACTION [OPERATION[,…]] [PATTERN] [once | at N | every N | P%]"
 
-// SyntaxError is a malformed rule.
+// SyntaxError describes why a fault rule could not be parsed.
 type SyntaxError struct {
 	Reason  string
 	Example string // a correct rule, with the same action if that is known
@@ -34,7 +34,7 @@ var examples = map[Action]string{
 	Expire:      "expire getChildren /locks/* once",
 }
 
-// Parse reads a rule. Its error is a [*SyntaxError].
+// Parse parses a fault rule with the syntax in [Grammar]. Any error is a [*SyntaxError].
 func Parse(text string) (*Rule, error) {
 	p := parser{words: strings.Fields(text)}
 	p.rule.Text = strings.Join(p.words, " ")
@@ -86,7 +86,8 @@ func (p *parser) action() (err error) {
 	return err
 }
 
-// describe quotes a word for an error message. The empty word is the end of the rule.
+// quoteWord quotes a word for an error message. It returns "nothing" for "", which the parser yields at the
+// end of the input.
 func describe(word string) string {
 	if word == "" {
 		return "nothing"
@@ -94,7 +95,8 @@ func describe(word string) string {
 	return strconv.Quote(word)
 }
 
-// withoutSeparators lets no-node and NO_NODE stand for NoNode.
+// withoutSeparators removes hyphens and underscores, so that "no-node" and "NO_NODE" are accepted for
+// "NoNode".
 func withoutSeparators(name string) string {
 	return strings.NewReplacer("-", "", "_", "").Replace(name)
 }

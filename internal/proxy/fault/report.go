@@ -13,11 +13,11 @@ type Report struct {
 type Tally struct {
 	Rule           *Rule
 	Matched, Fired int64
-	Refused        int64 // dropped replies to rejected writes; included in Fired, but they do not use up "once"
+	Refused        int64 // firings on writes that the server rejected; included in Fired, but they do not use up a "once" rule
 }
 
-// HasFired reports whether the rule has fired, not counting Refused. If it has not, a passing test proves
-// nothing about the fault.
+// HasFired reports whether the rule has fired, ignoring the rejected writes counted in Refused. If it has not
+// fired, the fault has not been tested.
 func (t Tally) HasFired() bool { return t.Fired > t.Refused }
 
 // String describes the counters in a phrase to print after the rule, such as "matched no request".

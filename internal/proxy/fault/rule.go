@@ -14,7 +14,13 @@ import (
 // Action is the kind of fault that a rule injects.
 type Action string
 
-// The actions.
+// The actions that a rule can specify:
+//   - LoseRequest closes the connection without forwarding the request.
+//   - LoseReply forwards the request, and closes the connection instead of delivering the reply.
+//   - Delay holds the reply back for [Rule.Time].
+//   - Error fails the request with [Rule.Code].
+//   - Silence blocks the session's traffic for [Rule.Time], without closing the connection.
+//   - Expire closes the session behind the client's back, so that the client finds it expired.
 const (
 	LoseRequest Action = "lose-request"
 	LoseReply   Action = "lose-reply"
@@ -35,9 +41,9 @@ type Rule struct {
 	pattern *pattern.Path // nil matches any request
 	path    string        // the text of the pattern
 	once    bool
-	at      int64   // 0 if not given
-	every   int64   // 0 if not given
-	chance  float64 // 0 if not given
+	at      int64   // N of "at N": fire only on the Nth match; 0 if not given
+	every   int64   // N of "every N": fire on every Nth match; 0 if not given
+	chance  float64 // P/100 of "P%": fire with this probability; 0 if not given
 }
 
 // IsRandom reports whether r fires with a probability, and so depends on the seed.

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Decoder decodes frame bodies. Its results do not alias the input buffer.
+// Decoder decodes the bodies of ZooKeeper requests and replies into a [Request]. It copies znode data only if
+// KeepValues is set. Its results do not alias the input buffer.
 type Decoder struct {
 	KeepValues bool
 }
@@ -19,8 +20,8 @@ type Decoder struct {
 var knownSchemes = []string{"digest", "ip", "x509", "sasl", "ensemble"}
 
 const (
-	shortMulti = 4 << 10 // bytes; up to this size, growing the slice is cheaper than counting the operations first
-	usualParts = 4       // initial capacity, enough for a multi that takes a lock or claims an item
+	shortMulti = 4 << 10 // up to this body size, growing the slice of operations is cheaper than counting them first
+	usualParts = 4       // initial capacity of that slice, enough to acquire a lock or claim a queue item
 )
 
 var digestSeed = maphash.MakeSeed()
@@ -105,9 +106,9 @@ func (dec Decoder) decodeArguments(s *Step, d *wire.Decoder) bool {
 			s.Mode = "persistent recursive"
 		}
 	case wire.OpSetWatches:
-		s.Count = new(countWatches(d, 3)) // data, exist, child
+		s.Count = new(countWatches(d, 3)) // data, exists and child watches
 	case wire.OpSetWatches2:
-		s.Count = new(countWatches(d, 5)) // also persistent, recursive
+		s.Count = new(countWatches(d, 5)) // the same, plus persistent and recursive watches
 	case wire.OpAuth:
 		var auth wire.AuthRequest
 		if auth.Decode(d); slices.Contains(knownSchemes, auth.Scheme) {

@@ -19,14 +19,15 @@ type Origin struct {
 	Session    int64 // 0 until the server has assigned an ID
 }
 
-// Source returns o.
+// Source returns o. It makes every type that embeds Origin implement [Event].
 func (o *Origin) Source() *Origin { return o }
 
-// Step is one operation with its result: a request, or a part of a multi.
+// Step is one ZooKeeper operation and its result. It describes either a whole request or one operation inside
+// a multi.
 type Step struct {
 	Op      wire.Op
 	Code    wire.Code // the result
-	Path    string    // as the server sees it, with the client's chroot; "" if there is none
+	Path    string    // includes the client's chroot, unless the proxy stripped it; "" if the operation has no path
 	Watch   bool
 	Mode    string // create mode, addWatch mode or auth scheme
 	Version *int32 // expected version of a write; nil means any
@@ -59,7 +60,7 @@ type Request struct {
 	Refused        bool   // rejected because the proxy is read-only
 }
 
-// Writes reports whether r, or one of its parts, changes znodes.
+// Writes reports whether r is a write, or a multi that contains a write.
 func (r *Request) Writes() bool {
 	return IsWrite(r.Op) || slices.ContainsFunc(r.Parts, func(part Step) bool { return IsWrite(part.Op) })
 }
@@ -67,7 +68,8 @@ func (r *Request) Writes() bool {
 // maxShownParts is roughly the number of operations that fit in a multi under the default jute.maxbuffer.
 const maxShownParts = 60_000
 
-// ShownParts returns the parts of a multi that a trace shows, and the number of the others.
+// ShownParts returns the operations of a multi, truncated to the number that a trace prints, and the number
+// of operations omitted.
 func (r *Request) ShownParts() (shown []Step, omitted int) {
 	shown = r.Parts[:min(len(r.Parts), maxShownParts)]
 	return shown, len(r.Parts) - len(shown)
@@ -81,7 +83,7 @@ func (r *Request) Result(s *Step) string {
 	if r.Lost {
 		return "lost"
 	}
-	if s.Code != r.Code && r.Op == wire.OpMulti { // another part has failed
+	if s.Code != r.Code && r.Op == wire.OpMulti { // another operation of the multi failed
 		return RolledBack
 	}
 	return CodeName(s.Code)
@@ -100,7 +102,8 @@ type Notification struct {
 // State is the state that a session has entered.
 type State string
 
-// The states.
+// The session states that the proxy reports. Silenced means that a silence fault has started to block the
+// session's traffic.
 const (
 	Opened       State = "opened"
 	Resumed      State = "resumed"
@@ -110,7 +113,7 @@ const (
 	Disconnected State = "disconnected"
 )
 
-// SessionChange is a change of a session or of its connection.
+// SessionChange reports that a session or its connection has changed state.
 type SessionChange struct {
 	Origin
 
@@ -120,7 +123,7 @@ type SessionChange struct {
 	Reason         string
 }
 
-// Word is a four-letter word.
+// Word reports a four-letter command, such as "ruok". Refused is set if a read-only proxy rejected it.
 type Word struct {
 	Origin
 
@@ -128,7 +131,7 @@ type Word struct {
 	Refused bool
 }
 
-// Gap stands for events that a trace has left out.
+// Gap replaces consecutive events that were dropped from a trace. Events is their number.
 type Gap struct {
 	Origin
 

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// shownValue is how many bytes of a value a line shows.
+// maxShownValueBytes is the length at which znode data is truncated in a trace line.
 const shownValue = 200
 
 // Line is one line of a text trace. A multi produces one line for itself and one per operation.
@@ -20,7 +20,7 @@ type Line struct {
 	Details                   []string
 }
 
-// SessionName is the session in hexadecimal, or "-".
+// SessionName returns the session ID in hexadecimal, or "-" if there is no session yet.
 func (l Line) SessionName() string {
 	if l.Session == 0 {
 		return "-"
@@ -28,7 +28,7 @@ func (l Line) SessionName() string {
 	return "0x" + strconv.FormatUint(uint64(l.Session), 16)
 }
 
-// String aligns the fields. It does not escape them.
+// String formats the line in aligned columns. It does not escape control characters.
 func (l Line) String() string {
 	return strings.TrimRight(fmt.Sprintf("%s %-17s %-12s %-14s %-7s %7s %s",
 		l.Time.Format("15:04:05.000"), l.SessionName(), l.Op, l.Path, l.Result, l.Latency, strings.Join(l.Details, ", ")), " ")

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// OpName is the name of an operation in Apache ZooKeeper, as one word.
+// OpName returns the name of an opcode as traces and fault rules spell it, such as "getData". An unknown
+// opcode N is named "opN".
 func OpName(op wire.Op) string {
 	if op == wire.OpCreateSession { // the same request also resumes a session
 		return "connect"
@@ -32,7 +33,8 @@ func IsRead(op wire.Op) bool {
 	return false
 }
 
-// IsWrite reports whether op, by itself, changes znodes.
+// IsWrite reports whether op changes znodes. It is false for a multi, whose operations must be checked
+// individually.
 func IsWrite(op wire.Op) bool {
 	return op.IsWrite() && op != wire.OpSync && op != wire.OpCloseSession && op != wire.OpMulti
 }
@@ -64,7 +66,7 @@ func CodeName(code wire.Code) string {
 	return strconv.Itoa(int(code))
 }
 
-// CodeNames lists the names of the errors.
+// CodeNames returns the sorted names of all known error codes.
 func CodeNames() []string { return slices.Sorted(maps.Values(codeNames)) }
 
 // CodeNamed looks up an error code by name, ignoring case.

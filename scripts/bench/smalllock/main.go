@@ -1,6 +1,8 @@
-// Command smalllock gives a lower bound for the run time of 'zooctl lock run' as a single binary with a
-// watchdog. It links all of zooctl and starts a watchdog that has nothing to do. It runs a command under
+// Command smalllock gives a lower bound for the run time of 'zooctl lock run'. It runs a command under
 // go-zookeeper's lock, with no flag parsing, lease or signal handling.
+//
+// To pay the same fixed costs as zooctl, it links all of zooctl's code and starts a second copy of itself as
+// a watchdog. In zooctl, that process terminates the job if zooctl is killed; here it has nothing to do.
 package main
 
 import (
@@ -20,7 +22,7 @@ import (
 func main() {
 	debug.SetGCPercent(200) // as zooctl does
 
-	if len(os.Args) != 4 { // also stops a watchdog process that failed to detect its role
+	if len(os.Args) != 4 { // also prevents endless respawning if the watchdog, which gets no arguments, reaches main
 		fmt.Fprintln(os.Stderr, "usage: smalllock HOST:PORT,… PATH COMMAND")
 		os.Exit(64)
 	}

@@ -74,7 +74,8 @@ func median(values []float64) float64 {
 	return values[len(values)/2]
 }
 
-// makespan is the time of the worker that has the most to do.
+// makespan returns the total task time of the busiest worker, if each task runs on the worker that workerFor
+// returns.
 func makespan(long []time.Duration, to func(task int) int) time.Duration {
 	sums := make([]time.Duration, workers)
 	for i, d := range long {
@@ -83,8 +84,8 @@ func makespan(long []time.Duration, to func(task int) int) time.Duration {
 	return slices.Max(sums)
 }
 
-// spread has a pool do tasks of the given lengths. It returns the time from the submission
-// to the last end, and how many tasks each worker has done.
+// runPool runs tasks of the given durations on a new worker pool at path. It returns the time from their
+// submission until the last task finished, and the number of tasks that each worker ran.
 func spread(ctx context.Context, servers []string, path string, long []time.Duration) (time.Duration, []int, error) {
 	c, err := ops.Dial(ctx, ops.Config{Servers: servers})
 	if err != nil {
@@ -105,10 +106,10 @@ func spread(ctx context.Context, servers []string, path string, long []time.Dura
 		if err != nil {
 			return 0, nil, err
 		}
-		fleet.Go(func() { // ends with ctx
+		fleet.Go(func() { // exits when ctx is cancelled
 			defer func() { _ = conn.Close() }()
 			err := pool.Work(ctx, conn, path, pool.WorkerOptions{Name: strconv.Itoa(i), Do: func(_ context.Context, j pool.Job) pool.Ending {
-				d, _ := time.ParseDuration(string(j.Payload)) // written below
+				d, _ := time.ParseDuration(string(j.Payload)) // the payloads are formatted below, so they are valid
 				time.Sleep(d)
 				mu.Lock()
 				defer mu.Unlock()

@@ -31,7 +31,7 @@ func compare(released, current []loadedPackage) []byte {
 
 type comparison struct {
 	module string             // import path prefix
-	seen   map[[2]string]bool // pairs of named types
+	seen   map[[2]string]bool // pairs of old and new named types already compared; stops infinite recursion
 	report bytes.Buffer
 }
 
@@ -73,7 +73,7 @@ func (c *comparison) match(path string, old, now types.Type) bool {
 	case *types.Basic:
 		return old.Kind() == now.(*types.Basic).Kind()
 	}
-	return true // type parameters
+	return true // a type parameter, which is not compared further
 }
 
 // container is a pointer, slice, array or channel type.

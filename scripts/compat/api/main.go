@@ -77,6 +77,7 @@ func declarations(packages []loadedPackage) ([]byte, error) {
 	return archive.Bytes(), nil
 }
 
+// generateUses returns a Go file that refers to every exported name of the packages.
 func uses(packages []loadedPackage) ([]byte, error) {
 	s := newSource("uses")
 	for _, pkg := range packages {

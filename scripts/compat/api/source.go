@@ -16,7 +16,7 @@ type source struct {
 	name    string // package name
 	self    *types.Package
 	body    bytes.Buffer
-	imports map[string]string // from path to name
+	imports map[string]string // package names by import path
 }
 
 func newSource(name string) *source { return &source{name: name, imports: map[string]string{}} }

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// use adds a function that uses every name that a package exports, with its type. apidiff does not compare
-// the members of a type that has moved and left an alias; the compiler does.
+// emitUses generates a function that refers to every name that pkg exports, with its type. Compiling the
+// function against a later version detects breaking changes that apidiff misses, since apidiff does not
+// compare the members of a type that has moved and left an alias behind.
 func (s *source) use(pkg *types.Package) {
 	name := s.pkg(pkg)
 	s.printf("func _() {\n")
@@ -38,7 +39,8 @@ func (s *source) use(pkg *types.Package) {
 	s.printf("}\n\n")
 }
 
-// members uses the fields and methods of v, a variable of the type o.
+// emitMemberUses generates a reference to each exported field and method of the type o. The generated code
+// must already have declared a variable v of that type.
 func (s *source) members(o *types.TypeName, generic bool) {
 	for _, name := range slices.Concat(fields(o.Type()), methods(o.Type())) {
 		member, _, _ := types.LookupFieldOrMethod(o.Type(), true, o.Pkg(), name)
@@ -55,7 +57,8 @@ func (s *source) members(o *types.TypeName, generic bool) {
 // unnameable matches type expressions that cannot be written in another module.
 var unnameable = regexp.MustCompile(`INTERNAL|PUBLIC\.[a-z_]|(struct|interface)\{[^}]`)
 
-// assign uses an expression as a value of type t, if another module can name that type.
+// emitAssignment generates a statement that assigns expression to a variable of type t. If another module
+// could not name that type, the assignment is untyped.
 func (s *source) assign(expression string, t types.Type) {
 	text := types.TypeString(t, func(p *types.Package) string {
 		if strings.Contains(p.Path()+"/", "/internal/") {

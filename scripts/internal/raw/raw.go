@@ -17,7 +17,7 @@ import (
 const maxFrame = 64 << 20
 
 var (
-	// ErrExpired means that the server does not know the session of a handshake.
+	// ErrExpired means that the session to be resumed has expired or is unknown to the server.
 	ErrExpired = errors.New("the session has expired")
 	// ErrEnded means that the server closed the connection.
 	ErrEnded = errors.New("the server ended the connection")
@@ -31,7 +31,7 @@ type Conn struct {
 	xid int32
 }
 
-// Reply is a frame from a server: an answer or an event.
+// Reply is a frame from a server: either the reply to a request or a watch event.
 type Reply struct {
 	wire.ReplyHeader
 
@@ -73,7 +73,8 @@ func (c *Conn) Hello(req wire.ConnectRequest) (wire.ConnectResponse, error) {
 	return resp, d.Err()
 }
 
-// NextXid returns the xid for a request. Some operations have a fixed one.
+// NextXid returns the xid for the next request. Ping, auth and setWatches use the fixed xids that the
+// protocol reserves for them.
 func (c *Conn) NextXid(op wire.Op) int32 {
 	switch op {
 	case wire.OpPing:

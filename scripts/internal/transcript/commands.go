@@ -7,8 +7,9 @@ import (
 	"github.com/zooctl/zooctl/internal/text/shellquote"
 )
 
-// Commands converts a page's setup scripts, file blocks and commands into commands for a non-interactive
-// bash. Input typed at a command's own prompt is piped to its stdin.
+// Commands converts the terminal transcripts in a Markdown page, including their setup scripts and file
+// blocks, into commands for a non-interactive bash. Input typed at a command's own prompt is piped to its
+// stdin.
 func Commands(page string) ([]string, error) {
 	blocks, err := parse(page)
 	var all []string
@@ -27,6 +28,7 @@ func Commands(page string) ([]string, error) {
 	return all, err
 }
 
+// stubFunction defines the shell function "stub FILE [LINE]", with which setup scripts create fake programs.
 const stubFunction = `stub() { printf '#!/bin/sh\n%s\n' "${2-}" > "$1"; chmod +x "$1"; }; `
 
 func (b *block) commands() []string {
@@ -36,7 +38,7 @@ func (b *block) commands() []string {
 		case typed == nil:
 		case typed[1] == bashPrompt:
 			lines, stdin = append(lines, typed[2]), append(stdin, "")
-		case last < 0: // the command is in an earlier block
+		case last < 0: // ignore input for a command that was started in an earlier block
 		case typed[1] == "> ":
 			lines[last] += "\n" + typed[2]
 		default:

@@ -17,7 +17,8 @@ var placeholders = []struct {
 	{regexp.MustCompile(`\b[\w.-]+:\d+\b`), "<host:number>"},
 }
 
-// normalize returns the lines with placeholders and single spaces, and without empty lines.
+// normalize prepares lines for comparison. It collapses whitespace, drops empty lines, and replaces the text
+// matched by varies and by placeholders with fixed strings.
 func normalize(lines []string, varies []*regexp.Regexp) []string {
 	var normal []string
 	for _, line := range lines {
@@ -35,7 +36,8 @@ func normalize(lines []string, varies []*regexp.Regexp) []string {
 	return normal
 }
 
-// matches reports whether the actual output, screen, matches the expected output, page.
+// matches reports whether the terminal output in screen matches the expected lines in page. In the expected
+// lines, "…" is a wildcard.
 func matches(page, screen []string, varies []*regexp.Regexp) bool {
 	var pattern strings.Builder
 	for _, line := range normalize(page, varies) {

@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// block is a transcript and the directives that precede it.
+// block is a fenced code block with a terminal transcript. The fields from setup on come from the HTML
+// comments before the block, which the package documentation describes.
 type block struct {
-	line         int // the index of its first line in the page
+	line         int // 0-based index of the block's first line in the Markdown page
 	indent       string
 	lines        []string
 	setup        string
@@ -21,8 +22,8 @@ type block struct {
 
 // step is one input and the output expected before the next input.
 type step struct {
-	line   int    // the index in the page of the first line of output
-	keys   string // empty where a block begins with output
+	line   int    // 0-based index of the first output line in the Markdown page
+	keys   string // keystrokes to type; empty for the first step of a block
 	output []string
 	prompt string // expected prompt after the output; empty if the command keeps running
 }
@@ -33,7 +34,7 @@ var (
 	directive = regexp.MustCompile(`(?s)<!-- (not run|varies|terminal|keeps running|setup|file):?\s(.*?)-->`)
 	// shellPrompt is the prompt of zooctl's shell.
 	shellPrompt = regexp.MustCompile(`^[\w.:-]+ /\S*> $`)
-	// input splits a line into a prompt and what is typed there.
+	// inputLineRE splits a transcript line into the prompt and the text typed after it.
 	input = regexp.MustCompile(`^(\$ |> |[\w.:-]+ /\S*> |.*\[y/N\] )(.+)$`)
 )
 
@@ -125,7 +126,8 @@ func (b *block) steps() []step {
 	return steps
 }
 
-// promptAfter returns the prompt at which a block ends. zooctl's shell stays open until its exit.
+// promptAfter returns the prompt to expect after a block's last step. That is bash's prompt, unless the last
+// input went to zooctl's shell and was not "exit".
 func promptAfter(steps []step) string {
 	if n := len(steps); n > 1 && shellPrompt.MatchString(steps[n-2].prompt) && steps[n-1].keys != "exit\n" {
 		return steps[n-2].prompt

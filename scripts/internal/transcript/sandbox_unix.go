@@ -34,13 +34,14 @@ func Main(m *testing.M) int {
 
 const asZooctl = "TRANSCRIPT_IS_ZOOCTL"
 
-// shownHome replaces the sandbox's home directory in output.
+// shownHome is the home directory that the manual shows. It replaces the sandbox's real home directory before
+// output is compared.
 const shownHome = "/home/ann"
 
 // Sandbox is a temporary home directory with a one-server local cluster, dev, as zooctl's default ensemble.
 // Its processes and files are removed when the test finishes.
 type Sandbox struct {
-	Home     string        // also the working directory; programs in its bin are first on the PATH
+	Home     string        // also the working directory; Home/bin is first on the PATH
 	Patience time.Duration // timeout for each command
 
 	t         *testing.T
@@ -53,7 +54,7 @@ type Sandbox struct {
 func NewSandbox(t *testing.T) *Sandbox {
 	t.Helper()
 	s := &Sandbox{t: t, bash: testkind.Program(t, "bash"), Patience: time.Minute, terminals: map[string]*terminal{}}
-	home, err := os.MkdirTemp("", "ann") // t.TempDir is too long for the supervisor's socket
+	home, err := os.MkdirTemp("", "ann") // the path of t.TempDir is too long for the cluster's Unix socket
 	if err == nil {
 		home, err = filepath.EvalSymlinks(home) // programs print the resolved path
 	}
@@ -93,7 +94,7 @@ func repositoryRoot() (string, error) {
 	return "", errors.Join(err, errors.New("no folder above the test has a go.mod"))
 }
 
-// Command returns bash with these arguments, in the sandbox.
+// Command returns a command that runs bash with args, in the sandbox's directory and environment.
 func (s *Sandbox) Command(args ...string) *exec.Cmd {
 	c := exec.Command(s.bash, args...)
 	c.Dir, c.Env = s.Home, append([]string(nil), s.env...)
@@ -103,7 +104,7 @@ func (s *Sandbox) Command(args ...string) *exec.Cmd {
 // Run runs a script with 'bash -e' and no terminal. Any error includes the script's output. Background
 // processes keep running until the sandbox is removed.
 func (s *Sandbox) Run(script string) error {
-	log, err := os.CreateTemp(s.Home, ".output") // a pipe would wait for background processes
+	log, err := os.CreateTemp(s.Home, ".output") // with a pipe, Wait would block until background processes exit
 	if err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (s *Sandbox) Run(script string) error {
 	if err := c.Start(); err != nil {
 		return err
 	}
-	limit := time.AfterFunc(s.Patience, func() { _ = c.Process.Kill() }) // Wait reports it
+	limit := time.AfterFunc(s.Patience, func() { _ = c.Process.Kill() }) // Wait then returns an error
 	defer limit.Stop()
 	if err := c.Wait(); err != nil {
 		output, errRead := os.ReadFile(log.Name())
@@ -138,7 +139,7 @@ func (s *Sandbox) killProcesses() {
 
 func (s *Sandbox) remove() {
 	s.killProcesses()
-	if err := s.Run("zooctl cluster down --all"); err != nil { // killProcesses misses supervisors, which have a different environment
+	if err := s.Run("zooctl cluster down --all"); err != nil { // killProcesses misses the clusters' supervisor processes, which have a different environment
 		s.t.Error(err)
 	}
 	if err := os.RemoveAll(s.Home); err != nil {

@@ -25,16 +25,16 @@ var (
 	overwritten  = regexp.MustCompile(`(?m)^.*\r`)
 )
 
-// terminal is an interactive bash.
+// terminal is an interactive bash on a pseudo-terminal.
 type terminal struct {
 	master     *os.File
 	chunks     chan []byte // closed when bash exits
 	unread     string      // the output since the last step
 	echo       string      // expected echo of the last input
-	lastPrompt string      // the prompt at which the last step has ended
+	lastPrompt string      // the prompt shown after the last input
 }
 
-// screen is the output of a step.
+// screen is the terminal output that followed one input.
 type screen struct {
 	lines  []string
 	prompt string // empty while a command runs
@@ -53,7 +53,7 @@ func (s *Sandbox) openTerminal() (*terminal, error) {
 	s.t.Cleanup(func() {
 		s.killProcesses()
 		_ = bash.Process.Kill() // for systems without /proc, where killProcesses may miss it
-		_ = bash.Wait()         // reports the signal
+		_ = bash.Wait()         // the error only reports the kill signal
 		master.Close()
 		for range t.chunks { // drain until read returns
 		}
@@ -85,7 +85,8 @@ func (t *terminal) send(keys string) error {
 
 var errTimeout = errors.New("timed out waiting for the expected output")
 
-// await reads until done accepts the screen, and consumes that output.
+// await reads output until the last input has been echoed and done returns true, or until limit elapses. On
+// success it consumes the output, so that the next call starts with an empty screen.
 func (t *terminal) await(done func(screen) bool, limit time.Duration) (screen, error) {
 	timeout := time.After(limit)
 	for {

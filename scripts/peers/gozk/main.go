@@ -23,7 +23,7 @@ import (
 // waitTimeout limits every wait.
 const waitTimeout = time.Minute
 
-// openACL is the open ACL.
+// openACL grants all permissions to everyone.
 var openACL = zk.WorldACL(zk.PermAll)
 
 func main() {

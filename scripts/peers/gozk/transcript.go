@@ -32,7 +32,7 @@ func showStat(s *zk.Stat) string {
 	case s.Mtime < s.Ctime, s.Version == 0 && s.Mtime != s.Ctime:
 		changed = "WRONG"
 	case s.Version > 0:
-		changed = "later" // maybe in the same millisecond
+		changed = "later" // mtime may equal ctime if both fall in the same millisecond
 	}
 	return fmt.Sprintf("czxid=%#x mzxid=%#x pzxid=%#x version=%d cversion=%d aversion=%d length=%d children=%d ephemeral=%t changed=%s",
 		s.Czxid, s.Mzxid, s.Pzxid, s.Version, s.Cversion, s.Aversion, s.DataLength, s.NumChildren, s.EphemeralOwner != 0, changed)

@@ -120,7 +120,7 @@ func (p *peer) protected() error {
 	return p.deleteAll("/p")
 }
 
-// locks lets two sessions take go-zookeeper's lock in turn.
+// testLocks has two sessions acquire go-zookeeper's Lock one after the other.
 func (p *peer) locks() error {
 	b, err := connect(p.servers)
 	if err != nil {

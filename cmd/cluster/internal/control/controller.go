@@ -22,7 +22,7 @@ import (
 // it.
 const protocolVersion = 1
 
-// maxLine limits a request, in bytes.
+// maxLineBytes is the maximum length of a request line.
 const maxLine = 64 << 10
 
 // Options holds the dependencies that the command passes to [Serve].
@@ -47,7 +47,7 @@ type controller struct {
 	faults    table[*scopeRule]
 }
 
-// fields is a JSON object.
+// jsonObject holds the fields of a reply, by name.
 type fields map[string]any
 
 // Serve reads requests from in and writes replies to out, until EOF or until the context is cancelled. It

@@ -21,9 +21,9 @@ type ensemble struct {
 	cluster    *localcluster.Cluster
 	servers    []string
 	seeded     bool
-	super      string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if seeded
+	super      string    // superuser's USER:PASSWORD, for deleting a test's znodes; empty if hasSeedData is set
 	admin      *ops.Conn // opened on demand by asAdmin
-	faultOwner *scope    // the scope that injected server faults, or nil
+	faultOwner *scope    // the test scope whose server faults have not been repaired yet, or nil
 }
 
 func (d *controller) up(ctx context.Context, r *request) (fields, error) {
@@ -61,8 +61,9 @@ func (d *controller) up(ctx context.Context, r *request) (fields, error) {
 	return fields{"ensemble": d.ensembles.add(e), "servers": e.servers, "folder": cluster.Folder()}, nil
 }
 
-// isMissingFile reports whether seed is an absolute path that is not a local file. --seed would treat it as a
-// znode path on the user's current ensemble, which the test did not ask for.
+// isMissingFile reports whether seed, the location of an ensemble's initial data, is an absolute path that
+// does not exist locally. Such a path must be rejected, because OpenSeed would treat it as a znode path and
+// copy data from the user's current ensemble.
 func isMissingFile(seed string) bool {
 	if !strings.HasPrefix(seed, "/") {
 		return false
@@ -97,7 +98,8 @@ func (d *controller) removeEnsemble(ctx context.Context, id int64) error {
 	return e.cluster.Down(ctx, false)
 }
 
-// asAdmin runs f on a session that bypasses the proxies. f may be retried, so it must be idempotent.
+// withAdminConn runs f on the controller's own session, which connects directly to the servers and so is not
+// affected by a test's fault rules. f is retried after connection errors, so it must be idempotent.
 func (e *ensemble) asAdmin(ctx context.Context, f func(*ops.Conn) error) error {
 	interrupted := func(err error) bool {
 		return errors.Is(err, ops.ErrSessionExpired) || errors.Is(err, ops.ErrOutcomeUnknown) || (e.admin != nil && ops.Transient(err))
@@ -127,7 +129,7 @@ func (e *ensemble) dial(ctx context.Context) (*ops.Conn, error) {
 // paused server.
 func (e *ensemble) closeAdmin() {
 	if e.admin != nil {
-		_ = e.admin.Close() // the session owns nothing
+		_ = e.admin.Close() // a failure is harmless, because the session has no ephemeral znodes
 		e.admin = nil
 	}
 }

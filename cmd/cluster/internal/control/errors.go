@@ -10,7 +10,7 @@ import (
 	"github.com/zooctl/zooctl/internal/proxy/fixture"
 )
 
-// replyError is the error in a reply.
+// replyError is the "error" object of a reply. Code is a zooctl exit code.
 type replyError struct {
 	Code    int    `json:"code"`
 	Message string `json:"message"`

@@ -5,9 +5,12 @@ import (
 	"fmt"
 )
 
+// chrootNote is appended to a test's report if the traffic suggests that its client cannot handle a chroot.
 const chrootNote = "note: the connection string ends in a chroot; if the client does not support that, set the option chroot to false"
 
-// beginTest marks the start of a test in a scope, which may serve many tests in turn.
+// beginTest handles the "begin" request, which marks the start of a test in a scope (a proxy and chroot that
+// consecutive tests may share). With the "restore" option, it first takes a snapshot of all znodes, so that
+// writes outside the chroot can be reverted when the scope is closed.
 func (d *controller) beginTest(ctx context.Context, r *request) (fields, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
@@ -25,14 +28,14 @@ func (d *controller) beginTest(ctx context.Context, r *request) (fields, error) 
 	}
 	s.proxy.BeginTest()
 	s.repaired = nil
-	if s.ensemble.faultOwner != s { // otherwise shared setup code injected faults that affect this test
+	if s.ensemble.faultOwner != s { // keep the history while server faults from shared setup code are still in effect
 		s.history = nil
 	}
 	return fields{}, nil
 }
 
-// finishTest checks the rules and then undoes all faults, so that teardown code cannot hang on an outage.
-// Znodes and sessions are kept.
+// finishTest handles the "finish" request. It reports the fault rules that never fired and then undoes all
+// faults, so that the test's teardown code cannot hang on an outage. Znodes and sessions are kept.
 func (d *controller) finishTest(ctx context.Context, r *request) (fields, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()

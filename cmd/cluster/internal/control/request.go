@@ -13,7 +13,8 @@ import (
 	"github.com/zooctl/zooctl/internal/text/duration"
 )
 
-// Synopsis lists the operations with their fields, for help.
+// Synopsis lists the protocol's operations and their fields. It is part of the help text of 'cluster
+// control'.
 const Synopsis = `  up [size] [tick] [engine] [seed] [fsync]    start an ensemble
   open ensemble [chroot]              open a scope for one or more tests
   begin scope [restore]               start a test in the scope
@@ -29,6 +30,7 @@ const Synopsis = `  up [size] [tick] [engine] [seed] [fsync]    start an ensembl
   close scope                         like finish, and remove the sessions and the chroot
   down ensemble                       remove the ensemble`
 
+// operation describes one request type: the fields that it accepts, and its handler.
 type operation struct {
 	required, optional string // space-separated field names
 	run                func(*controller, context.Context, *request) (fields, error)
@@ -57,7 +59,8 @@ var operations = map[string]operation{
 	"close":      {"scope", "", (*controller).closeScope},
 }
 
-// request has the fields of all operations. A field that is null counts as absent.
+// request is a decoded request line. It contains the fields of every operation, of which each request uses a
+// few. A JSON null is treated like a missing field.
 type request struct {
 	ID json.RawMessage `json:"-"`
 	Op string          `json:"op"`
@@ -100,7 +103,8 @@ func (w *stringOrNumber) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// duration parses a duration such as "200ms", or a number of seconds. It returns absent if w is empty.
+// duration parses the value as a duration such as "200ms", or as a number of seconds. It returns defaultValue
+// if the request omitted the field. The field name is used in the error message.
 func (w stringOrNumber) duration(field string, absent time.Duration) (time.Duration, error) {
 	if w == "" {
 		return absent, nil

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// baseline holds the znodes that existed before a test, by path. The proxy sees which znodes a test
-// overwrites, but not their previous values and ACLs.
+// treeSnapshot holds the znodes that existed before a test, by path. It is needed to revert the test's
+// writes, because the proxy sees which znodes a test overwrites, but not their previous values and ACLs.
 type baseline map[string]ops.Visit
 
 func (e *ensemble) readBaseline(ctx context.Context) (baseline, error) {
@@ -60,12 +60,13 @@ func (b baseline) restoreZnode(ctx context.Context, conn *ops.Conn, v *ops.Visit
 		old.ACL = wire.WorldACL()
 	}
 	isNew := !existed || old.Stat.Czxid != v.Stat.Czxid
-	// A znode that is newer than the test's last create was recreated by a client that bypassed the proxy.
+	// Delete only znodes that the test created. If the czxid is higher than that of the test's last create,
+	// the znode was recreated by a client that bypassed the proxy.
 	if isNew && (w.MaybeCreated || v.Stat.Czxid <= w.CreateZxid) {
 		if err := conn.Delete(ctx, v.Path, ops.Any); !errors.Is(err, ops.ErrNotEmpty) {
 			return err
 		}
-		w.Data, w.ACL = true, true // the znode has to stay, because other clients created children in it
+		w.Data, w.ACL = true, true // other clients created children, so reset the znode instead of deleting it
 	}
 	if w.Data {
 		if _, err := conn.Set(ctx, v.Path, old.Data, ops.Any); err != nil {

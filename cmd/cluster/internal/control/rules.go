@@ -13,10 +13,12 @@ import (
 // maxWaits limits the number of concurrent await requests.
 const maxWaits = 1000
 
-// errRepliesLater is the result of an operation that sends its reply itself.
+// errRepliesLater is returned by a request handler that will send its reply asynchronously. It tells the
+// request loop not to send one.
 var errRepliesLater = errors.New("the reply comes later")
 
-// scopeRule is a fault rule and the scope that owns it. Its ID stays valid until the scope is closed.
+// scopeRule is a proxy fault rule and the test scope that added it. The rule's ID stays valid until the scope
+// is closed.
 type scopeRule struct {
 	*fixture.Rule
 
@@ -37,6 +39,8 @@ func (d *controller) addRule(ctx context.Context, r *request) (fields, error) {
 	return fields{"fault": id}, nil
 }
 
+// awaitRule handles the "await" request. It waits in the background for a rule to fire, so that other
+// requests can be served meanwhile.
 func (d *controller) awaitRule(ctx context.Context, r *request) (fields, error) {
 	rule, err := d.faults.get("fault", r.Fault)
 	if err != nil {

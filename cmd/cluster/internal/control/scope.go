@@ -21,16 +21,17 @@ const maxHistory = 20
 // errClosed is the reply to await requests that are still pending when their scope is closed.
 var errClosed = &replyError{Code: exit.NotFound, Message: "the scope has ended before the rule has fired"}
 
-// scope is a view of an ensemble for one test at a time: a chroot, a proxy and the injected faults.
+// scope isolates a test from other tests that use the same ensemble. It consists of a proxy, an optional
+// chroot and the faults that the test injected. Consecutive tests may share a scope.
 type scope struct {
 	id       int64
 	ensemble *ensemble
 	chroot   string // empty if there is no chroot
 	proxy    *fixture.Proxy
-	faults   []int64                   // IDs of the scope's rules
+	faults   []int64                   // keys of the scope's fault rules in controller.rules
 	history  []string                  // server and session faults, for the report
 	baseline baseline                  // nil unless writes outside the chroot are to be reverted
-	repaired []localcluster.NodeStatus // the servers before the last repair; see takeRepaired
+	repaired []localcluster.NodeStatus // server states before the last repairServers call; see takeRepaired
 
 	waitCtx     context.Context
 	cancelWaits context.CancelCauseFunc
@@ -112,6 +113,8 @@ func (d *controller) verdict(_ context.Context, r *request) (fields, error) {
 	return s.verdict(), nil
 }
 
+// checkRulesAndReport removes the scope's fault rules. It returns a reply that lists the required rules that
+// never fired, with a report of the faults and traffic.
 func (s *scope) verdict() fields {
 	unfired := []string{}
 	for _, err := range s.proxy.VerifyFired() {
@@ -134,7 +137,8 @@ func (d *controller) closeScope(ctx context.Context, r *request) (fields, error)
 	verdict := s.verdict()
 	d.dropScope(s)
 	err = s.cleanUp(ctx)
-	// Another open scope may depend on the data outside the chroot.
+	// Revert the writes outside the chroot only if no other scope is open, because another test may depend on
+	// that data.
 	if writes := s.proxy.Writes(); err == nil && len(writes) > 0 && len(d.scopesOn(s.ensemble)) == 0 {
 		err = s.ensemble.asAdmin(ctx, func(conn *ops.Conn) error { return s.baseline.restore(ctx, conn, writes) })
 	}
@@ -164,7 +168,7 @@ func (s *scope) cleanUp(ctx context.Context) error {
 	}
 	for _, session := range s.proxy.Sessions() {
 		_, err := e.cluster.Expire(ctx, session)
-		if errors.Is(err, localcluster.ErrNotForEngine) { // the sessions will time out instead
+		if errors.Is(err, localcluster.ErrNotForEngine) { // Apache servers cannot expire sessions on request, so let them time out
 			break
 		}
 		if err != nil && !errors.Is(err, localcluster.ErrNoSession) {

@@ -11,10 +11,11 @@ import (
 	"github.com/zooctl/zooctl/localcluster"
 )
 
-// serverChange is an operation on servers.
+// serverChange describes a request that injects a server fault, such as "kill", or undoes one, such as
+// "start".
 type serverChange struct {
 	apply   func(*localcluster.Cluster, context.Context, []string) (localcluster.Status, error)
-	isFault bool // a fault must affect at least one server
+	isFault bool // injects a fault; such a request fails if it affects no server
 }
 
 var serverChanges = map[string]serverChange{
@@ -90,7 +91,8 @@ func changedServers(before, after []localcluster.NodeStatus) []int {
 	return changed
 }
 
-// repairServers undoes the scope's server faults.
+// repairServers heals all links and resumes or starts all servers, if this scope's test has injected server
+// faults.
 func (s *scope) repairServers(ctx context.Context) error {
 	e := s.ensemble
 	if e.faultOwner != s {
@@ -111,8 +113,11 @@ func (s *scope) repairServers(ctx context.Context) error {
 	return nil
 }
 
-// takeRepaired returns the servers that op would have changed if repairServers had not run first. Teardown
-// code that undoes its own faults can therefore still check the result. Each server is returned only once.
+// takeRepaired returns the IDs of the servers that op ("start", "resume" or "heal") would have changed if
+// repairServers had not already repaired them. Each server is returned only once.
+//
+// The servers are repaired as soon as a test finishes, before its teardown code runs. Without this function,
+// teardown code that restarts a killed server would be told that no server was affected.
 func (s *scope) takeRepaired(op string, selectors []string) (ids []int) {
 	onlyIDs := len(selectors) > 0 && strings.Trim(strings.Join(selectors, ""), "0123456789") == ""
 	s.repaired = slices.DeleteFunc(s.repaired, func(n localcluster.NodeStatus) bool {

@@ -12,10 +12,11 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// equivalentRules maps operations that need embedded servers to proxy rules that have the same effect on any
-// engine.
+// equivalentRules maps the session faults that only zooctl's embedded servers support to proxy fault rules
+// with the same effect. The rules are suggested to tests that run on Apache ZooKeeper.
 var equivalentRules = map[string]string{"expire": "expire ping once", "disconnect": "lose-request ping once"}
 
+// injectSessionFault handles the "expire" and "disconnect" requests.
 func (d *controller) injectSessionFault(ctx context.Context, r *request) (fields, error) {
 	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
@@ -49,6 +50,8 @@ func (d *controller) injectSessionFault(ctx context.Context, r *request) (fields
 	return fields{"sessions": hit}, nil
 }
 
+// chooseSessions returns the session that r selects by ID or by ephemeral znode. If r has neither, it returns
+// all sessions that use the test's proxy.
 func (s *scope) chooseSessions(ctx context.Context, r *request) ([]int64, error) {
 	switch {
 	case r.Session != nil && r.Path != nil:

@@ -12,11 +12,11 @@ import (
 const MinHerd = 5
 
 const (
-	// wavePause is the gap after which an event is attributed to a new change. It is needed for servers that
-	// send no zxid with events.
+	// maxBurstGap is the longest pause within a burst (the watch events caused by one change). A later event
+	// is attributed to a new change. The limit is needed for servers that send no zxid with events.
 	wavePause = time.Second
-	// maxWaveSessions limits the sessions remembered per wave. A second event for a remembered session starts
-	// a new wave.
+	// maxBurstSessions limits the sessions remembered per burst. A change notifies each session once, so a
+	// second event for a remembered session starts a new burst.
 	maxWaveSessions = 64
 )
 
@@ -33,7 +33,8 @@ type wave struct {
 	sessions []int64
 }
 
-// herds counts the changes that have woken many sessions.
+// herdStats counts the changes that woke at least MinHerdSessions sessions, and records the most sessions
+// that one change woke.
 type herds struct{ changes, largest int64 }
 
 func (h *herds) merge(from herds) {

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// bucketsPerDoubling gives quantiles an error of 9 % at most.
+// bucketsPerDoubling is the histogram's resolution. With 8 buckets per power of two, a quantile is at most
+// about 9% too high.
 const bucketsPerDoubling = 8
 
 // latencies is a logarithmic histogram. It stores only the buckets between its minimum and maximum, because a

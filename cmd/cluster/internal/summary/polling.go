@@ -11,13 +11,14 @@ import (
 // MinRepeats is the number of times that a session must read an unchanged result before it counts as polling.
 const MinRepeats = 10
 
-// readCache remembers the last result for each session, operation and path. Colliding entries evict each
-// other. This bounds memory, and can cause false negatives but no false positives.
+// pollDetector finds clients that poll instead of setting a watch. It is a fixed-size hash table of the last
+// result for each session, operation and path. Colliding entries evict each other, which bounds memory and
+// can cause false negatives but no false positives.
 type readCache [1 << 16]struct {
 	key, digest uint64
-	last        time.Duration // since the summary began
+	last        time.Duration // relative to the start of the summary
 	repeats     int64
-	held        polls // withheld until repeats reaches MinRepeats
+	held        polls // unchanged reads that are reported only once repeats reaches MinRepeats
 }
 
 // polls counts reads that returned the same result as the previous read.
@@ -33,7 +34,9 @@ func (p *polls) merge(from polls) {
 
 var seed = maphash.MakeSeed()
 
-// add records a read and returns the polls to add to the statistics.
+// add records a read that completed at the given time since the start of the summary. It returns the reads
+// that newly count as polling: none until the session has seen an unchanged result MinRepeats times, then all
+// of those at once, and after that each unchanged read.
 func (r *readCache) add(session int64, s *traffic.Step, at time.Duration) (found polls) {
 	key := maphash.Comparable(seed, struct {
 		session int64

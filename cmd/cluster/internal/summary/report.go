@@ -15,7 +15,7 @@ type Report struct {
 	Events   int64   `json:"events"`
 	Total    Figures `json:"total"` // all requests; a multi counts as one
 
-	Rows    []Row     `json:"rows"` // all three lists are in descending order
+	Rows    []Row     `json:"rows"` // Rows, Polling and Herds are sorted by descending Count, Repeats and Largest
 	Polling []Polling `json:"polling"`
 	Herds   []Herd    `json:"herds"`
 }
@@ -26,8 +26,8 @@ type Subject struct {
 	Pattern string `json:"pattern,omitempty"`
 }
 
-// Row holds the metrics of one subject. For an operation inside a multi, the byte counts cover only its
-// value.
+// Row holds the metrics for one operation and path pattern. For an operation inside a multi, the byte counts
+// include only the znode data.
 type Row struct {
 	Subject
 	Figures

@@ -15,7 +15,7 @@ import (
 // maxRows limits the rows per pattern, because a client can send arbitrary opcodes.
 const maxRows = 64
 
-// Summary counts events.
+// Summary accumulates statistics about the requests, watch events and sessions that pass through the proxy.
 type Summary struct {
 	began time.Time
 
@@ -61,7 +61,7 @@ func (o operation) name() string {
 	return "other"
 }
 
-// rows has the counters of one pattern.
+// rows holds the counters of one path pattern, with one row per operation.
 type rows []*row
 
 type row struct {
@@ -91,7 +91,7 @@ func mergeRows(into, from *rows) {
 
 type counters struct {
 	count, sent, received int64
-	errors                map[string]int64 // by result
+	errors                map[string]int64 // number of failures by result name, such as "NoNode"
 	latencies             latencies
 	polls                 polls
 	herds                 herds
@@ -114,6 +114,7 @@ func (c *counters) merge(from *counters) {
 	c.herds.merge(from.herds)
 }
 
+// addStep counts one operation of r, which is either the request itself or an operation inside a multi.
 func (c *counters) addStep(r *traffic.Request, s *traffic.Step, sent, received int) {
 	c.count, c.sent, c.received = c.count+1, c.sent+int64(sent), c.received+int64(received)
 	if r.Lost || r.Code != wire.CodeOK || s.Code != wire.CodeOK {

@@ -14,7 +14,8 @@ import (
 // screenRows limits the rows printed to a terminal, except with -o wide.
 const screenRows = 40
 
-// View returns the report for a printer.
+// View formats the report for p. For JSON and YAML it is a single record. Otherwise it is a table, followed
+// by any polling and thundering herds that were detected.
 func (r Report) View(p render.Printer) render.View {
 	if p.Format == "json" || p.Format == "yaml" { // print it as one more record in the proxy's stream
 		return render.Stream[Report]{Events: render.Rows([]Report{r})}

@@ -38,7 +38,8 @@ func (b *tailBuffer) String() string {
 	return string(b.data)
 }
 
-// QuotedOutput returns the command's output with a margin, and with control characters escaped.
+// QuotedOutput returns the command's output with each line indented and prefixed by "|", and with control
+// characters escaped.
 func (o *Outcome) QuotedOutput() string {
 	var quoted strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(o.Output, "\t", "    ")) {

@@ -13,14 +13,15 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// defaultRules are the rules of a plain --sweep. To a client, a lost read request looks the same as a lost
-// reply, so only writes need both faults.
+// defaultRules are the fault rules that --sweep uses if none is given. To a client, a lost read request looks
+// the same as a lost reply, so only writes need both faults.
 var defaultRules = []string{"lose-reply", "lose-request write"}
 
-// maxRuns is the size of the largest sweep that is accepted.
+// maxRuns is the maximum number of runs in a sweep. A larger sweep is rejected.
 const maxRuns = 1000
 
-// A run with a fault may take slowdown times as long as the baseline, plus reconnectTime.
+// A run with a fault may take slowdownFactor times as long as the baseline (the initial run without faults),
+// plus reconnectTime.
 const (
 	slowdown      = 5
 	reconnectTime = 10 * time.Second
@@ -35,36 +36,37 @@ type Plan struct {
 	trials []trial
 }
 
-// Runs returns the number of runs, without the baseline and the repetitions of failures.
+// Runs returns the number of planned runs. It does not count the baseline, or the reruns that confirm a
+// failure.
 func (p *Plan) Runs() int { return len(p.trials) }
 
-// String announces the plan to the user.
+// String summarizes the plan in one line for the user.
 func (p *Plan) String() string {
 	return fmt.Sprintf("sweeping %s in %s (about %v, time limit %v per run)",
 		plural(p.Requests, "request"), plural(p.Runs(), "run"), max(p.Estimate.Round(time.Second), time.Second), p.Timeout)
 }
 
-// trial is a planned run.
+// plannedRun is one run of the command, with a fault injected into a single request.
 type trial struct {
-	rule    *fault.Rule // has the frequency "at N"
-	request target      // the Nth match in the baseline
+	rule    *fault.Rule // fires only on its Nth matching request ("at N")
+	request target      // the Nth matching request in the baseline
 }
 
-// target is a request, or the operation of a multi, that a rule matches.
+// faultTarget identifies a request that a rule matches. For a multi, it is the matching operation inside it.
 type target struct {
 	op   wire.Op
 	path string
 }
 
-// isSkipped reports whether t is a client library's own housekeeping, which a sweep leaves alone unless the
-// rule asks for it.
+// isSkipped reports whether the sweep injects no fault into t. It skips a client library's housekeeping
+// (closeSession and requests under /zookeeper), unless the rule selects it explicitly.
 func (t target) isSkipped(rule *fault.Rule) bool {
 	return (t.op == wire.OpCloseSession && !rule.HasOperations()) || (isSystemPath(t.path) && !isSystemPath(rule.Pattern()))
 }
 
 func isSystemPath(path string) bool { return strings.HasPrefix(path+"/", "/zookeeper/") }
 
-// match is a request of the baseline that a rule matches.
+// matchedRequest is a request from the baseline run that a rule matches.
 type match struct {
 	target
 
@@ -85,7 +87,7 @@ type recorder struct {
 	requests       int // all requests, including connects and pings
 	selected       int // requests that get at least one fault
 	runs           int
-	sessionTimeout time.Duration // the longest one
+	sessionTimeout time.Duration // longest timeout of any session
 	hasEphemerals  bool
 }
 
@@ -136,7 +138,7 @@ func (r *recorder) addRequest(request *traffic.Request) {
 		if !t.isSkipped(m.rule) {
 			r.runs++
 		}
-		if r.runs <= maxRuns { // rejecting a larger sweep needs only the count
+		if r.runs <= maxRuns { // a larger sweep will be rejected, so stop storing matches and only count them
 			m.matches = append(m.matches, match{t, request.Time.Add(-request.Latency)})
 		}
 	}
@@ -160,7 +162,8 @@ func (r *recorder) timeLimit(baseline time.Duration) time.Duration {
 	return limit.Round(time.Second)
 }
 
-// trials returns a trial for each rule and match, or an error if the sweep would be empty or too large.
+// planRuns returns one run for each rule and matching request, or an error if the sweep would be empty or too
+// large.
 func (r *recorder) trials() ([]trial, error) {
 	if r.runs > maxRuns {
 		return nil, &failure.UsageError{
@@ -189,7 +192,8 @@ func (r *recorder) trials() ([]trial, error) {
 }
 
 func (m *ruleMatches) trials() (trials []trial) {
-	// The proxy reports a request when it completes, but rules count requests as they arrive.
+	// Sort by arrival. The proxy reports requests in order of completion, but "at N" counts them as they
+	// arrive.
 	slices.SortStableFunc(m.matches, func(a, b match) int { return a.arrived.Compare(b.arrived) })
 	for i, request := range m.matches {
 		if !request.isSkipped(m.rule) {

@@ -8,10 +8,10 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// Result classifies a run.
+// Result classifies one run of the user's command with an injected fault.
 type Result string
 
-// The results.
+// The possible results of a run.
 const (
 	Passed Result = "passed" // the fault fired, and the command succeeded
 	Failed Result = "failed" // the fault fired, and the command failed or hung
@@ -22,12 +22,12 @@ const (
 type Run struct {
 	Result Result `json:"result"`
 	Fault  string `json:"fault"`
-	Op     string `json:"op"` // for a missed run, Op and Path are those of the baseline
+	Op     string `json:"op"` // for a missed run, Op and Path describe the request seen in the run without faults
 	Path   string `json:"path,omitempty"`
 
 	// The remaining fields are set only if the command failed.
 	Outcome
-	Repeated  *bool  `json:"repeated,omitempty"` // a second run failed too; nil if there was none
+	Repeated  *bool  `json:"repeated,omitempty"` // whether a rerun with the same fault failed too; nil if there was no rerun
 	Reproduce string `json:"reproduce,omitempty"`
 }
 

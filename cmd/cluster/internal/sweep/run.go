@@ -82,6 +82,7 @@ func (s *Sweep) runOnce(ctx context.Context, faults *fault.Injector, observe fun
 	if err != nil && !outcome.TimedOut {
 		return Outcome{}, err
 	}
-	// The signal that interrupts the sweep may also have killed the command, which is not a finding.
+	// Return an error if the sweep was interrupted. The same signal may have killed the command, and that
+	// must not be blamed on the injected fault.
 	return outcome, context.Cause(ctx)
 }

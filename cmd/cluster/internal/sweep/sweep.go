@@ -16,9 +16,9 @@ import (
 
 // Sweep describes a command and the faults to inject into its requests.
 type Sweep struct {
-	Rules   []*fault.Rule // rules without a frequency; each must match a request
+	Rules   []*fault.Rule // rules without a frequency such as "once"; each must match a request
 	Default bool          // also use the default rules, which need not all match
-	Timeout time.Duration // time limit of each run; 0 derives it from the baseline
+	Timeout time.Duration // time limit of each run; 0 derives it from the duration of the run without faults
 	Ports   []int         // the proxy's port for each server; nil picks free ports
 
 	// StartEnsemble starts a fresh ensemble and returns a function that removes it.
@@ -40,7 +40,8 @@ func (e *BaselineError) Error() string {
 	return fmt.Sprintf("the command must succeed without faults, but it %s", e.describe())
 }
 
-// Unwrap selects an exit code other than 1, so that scripts can tell a broken scenario from a finding.
+// Unwrap returns failure.ErrInput, which maps to an exit code other than 1. Scripts can therefore distinguish
+// a command that is broken from one that fails only under a fault.
 func (e *BaselineError) Unwrap() error { return failure.ErrInput }
 
 // Plan runs the command without faults (the baseline), and plans a run for each request that a rule matches.
@@ -67,8 +68,8 @@ func (s *Sweep) Plan(ctx context.Context) (*Plan, error) {
 	}, nil
 }
 
-// Run executes a plan and calls progress after each run. If it returns an error, the report holds the results
-// so far.
+// Run executes a plan and calls progress after each run. It reruns each failure once to see whether it is
+// reproducible. If Run returns an error, the report holds the results so far.
 func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(*Report)) (*Report, error) {
 	report := &Report{Planned: plan.Runs(), Runs: []*Run{}}
 	for _, t := range plan.trials {
@@ -90,7 +91,7 @@ func (s *Sweep) Run(ctx context.Context, plan *Plan, progress func(*Report)) (*R
 	return report, nil
 }
 
-// try runs the command with the fault of one trial.
+// runWithFault executes one planned run and classifies its result.
 func (s *Sweep) try(ctx context.Context, t trial, timeout time.Duration) (*Run, error) {
 	faults := fault.NewInjector([]*fault.Rule{t.rule}, 0)
 	outcome, err := s.runOnce(ctx, faults, func(traffic.Event) {}, timeout)
@@ -99,8 +100,8 @@ func (s *Sweep) try(ctx context.Context, t trial, timeout time.Duration) (*Run, 
 	}
 	result, request := Missed, t.request
 	for _, f := range faults.Report().Recent {
-		// If the command sends fewer requests than in the baseline, the fault can hit the closeSession that
-		// follows them. Surviving that proves nothing.
+		// If the command sends fewer requests than in the baseline, the fault can hit the final closeSession
+		// instead of the intended request. Such a run counts as missed rather than passed.
 		hit := target{f.Op, f.Path}
 		if outcome.failed() {
 			result, request = Failed, hit

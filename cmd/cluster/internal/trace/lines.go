@@ -13,6 +13,8 @@ type line = traffic.Line
 
 func sizeText(n int) string { return render.Size(n).Text(true) }
 
+// textView formats proxy events as text: one preformatted line each on a terminal, and separate columns
+// otherwise.
 func lines(events iter.Seq[traffic.Event], terminal bool) render.View {
 	view := render.Stream[line]{Columns: pipedColumns, Events: func(yield func(line, error) bool) {
 		for e := range events {

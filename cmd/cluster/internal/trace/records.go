@@ -19,6 +19,7 @@ type head struct {
 	Session    int64     `json:"session,omitempty"`
 }
 
+// operationRecord describes a request's operation, or one operation inside a multi.
 type stepRecord struct {
 	Op      string `json:"op"`
 	Path    string `json:"path,omitempty"`
@@ -73,6 +74,7 @@ type wordRecord struct {
 	Refused bool   `json:"refused,omitempty"`
 }
 
+// gapRecord reports how many events were dropped because the output was read too slowly.
 type gapRecord struct {
 	head
 

@@ -16,12 +16,13 @@ import (
 
 const (
 	maxQueuedBytes = 32 << 20
-	// batchBytes is below the size of an atomic pipe write, so that the child command's output does not
-	// appear in the middle of a trace line.
+	// batchBytes is the amount of buffered output that triggers a flush. It is below the size of an atomic
+	// pipe write, so that the child command's output does not appear in the middle of a trace line.
 	batchBytes = 2 << 10
 )
 
-// Trace writes events from a goroutine of its own.
+// Trace queues proxy events and prints them in a background goroutine. If the queue is full, it drops events
+// and later prints a gap record with their number.
 type Trace struct {
 	printer render.Printer
 	onDrop  func()
@@ -29,7 +30,7 @@ type Trace struct {
 	queue       chan queued
 	queuedBytes atomic.Int64 // bytes in the queue
 	dropped     atomic.Int64 // events dropped since the last queued event
-	pending     atomic.Int64 // events that have been neither written nor counted in a written gap
+	pending     atomic.Int64 // events that have been neither printed nor reported in a gap record
 	done        chan struct{}
 	err         error // set before done is closed
 }
@@ -39,7 +40,8 @@ type queued struct {
 	size  int64
 }
 
-// Start starts a trace. slow is called when the first event is dropped, and must not block.
+// Start starts a trace that prints to p. onFirstDrop is called when the first event is dropped, and must not
+// block.
 func Start(p render.Printer, slow func()) *Trace {
 	t := &Trace{printer: p, onDrop: sync.OnceFunc(slow), queue: make(chan queued, maxQueuedBytes/traffic.EventBytes), done: make(chan struct{})}
 	go func() { // exits when the queue is closed or a write fails

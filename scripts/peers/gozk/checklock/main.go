@@ -1,5 +1,7 @@
-// Command checklock is a scenario for 'zooctl cluster run --sweep'. It checks that go-zookeeper's Lock is free
-// after Unlock, whether or not Lock succeeded.
+// Command checklock checks that go-zookeeper's Lock is free after Unlock, whether or not Lock succeeded. It
+// is meant to run under 'zooctl cluster run --sweep', which injects a fault into each request in turn. The
+// lock connects through the fault-injecting proxy (ZK_HOSTS), while the setup and the final check bypass it
+// (ZOOCTL_DIRECT_SERVERS).
 package main
 
 import (

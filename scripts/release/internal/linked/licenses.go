@@ -86,7 +86,8 @@ func goCommand(args ...string) (string, error) {
 	return strings.TrimSuffix(string(out), "\n"), nil
 }
 
-// standardLibrary is GOROOT without the tools and their tests.
+// standardLibrary is a view of GOROOT that hides everything but the top-level files and the standard
+// library's source.
 type standardLibrary struct{ fs.FS }
 
 func (l standardLibrary) ReadDir(name string) ([]fs.DirEntry, error) {
