@@ -42,7 +42,7 @@ func (s *supervisor) acceptRequests(ctx context.Context) {
 func (s *supervisor) serveRequest(ctx context.Context, c net.Conn) {
 	_ = c.SetReadDeadline(time.Now().Add(5 * time.Second)) // callers send the request at once
 	if err := checkCaller(c); err != nil {
-		s.logf("refused a request: %v", err)
+		s.logf("rejected a control request: %v", err)
 		_ = c.Close() // other users get no answer
 		return
 	}

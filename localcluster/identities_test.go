@@ -175,7 +175,7 @@ func TestClientsProveSASLUsers(t *testing.T) {
 
 func TestTLSNamesTheEngineThatHasIt(t *testing.T) {
 	_, _, err := localcluster.Temporary(t.Context(), localcluster.Spec{Size: 1, Engine: "apache", TLS: true})
-	if !errors.Is(err, localcluster.ErrNotForEngine) || !strings.Contains(err.Error(), "engine embedded") {
+	if !errors.Is(err, localcluster.ErrNotForEngine) || !strings.Contains(err.Error(), "embedded engine") {
 		t.Error(err)
 	}
 }

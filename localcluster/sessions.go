@@ -42,7 +42,7 @@ func (c *Cluster) OwnerOf(ctx context.Context, path string) (int64, error) {
 	case !ok:
 		return 0, &ops.Error{Op: "expire", Path: path, Err: ops.ErrNoNode}
 	case stat.EphemeralOwner == 0:
-		return 0, fmt.Errorf("%w: %s is no ephemeral znode", ErrNoSession, path)
+		return 0, fmt.Errorf("%w: %s is not an ephemeral znode", ErrNoSession, path)
 	}
 	return stat.EphemeralOwner, nil
 }
@@ -98,7 +98,7 @@ func (s *supervisor) sendSessionOp(ctx context.Context, nodes []*node, op string
 		}
 		done += did
 	}
-	s.logf("%s of session 0x%x: %d", op, uint64(session), done)
+	s.logf("%s session 0x%x: the servers reported %d affected sessions or connections", op, uint64(session), done)
 	return done, nil
 }
 

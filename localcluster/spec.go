@@ -146,7 +146,7 @@ var validName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile
 
 func checkName(name string) error {
 	if !validName().MatchString(name) {
-		return fmt.Errorf("%w: cluster name %q: want letters, digits, dots, dashes and underscores, 41 at most", ErrBadSpec, name)
+		return fmt.Errorf("%w: cluster name %q: must start with a letter or digit and contain at most 41 letters, digits, dots, dashes and underscores", ErrBadSpec, name)
 	}
 	return nil
 }
@@ -175,7 +175,7 @@ func (s *Spec) withDefaults() error {
 		return fmt.Errorf("%w: a tick of %v: want 1ms to %v", ErrBadSpec, s.Tick, maxTick)
 	}
 	if s.TLS && s.Engine != "embedded" {
-		return fmt.Errorf("%w: clients can use TLS with the engine embedded only, which is the default", ErrNotForEngine)
+		return fmt.Errorf("%w: TLS requires the embedded engine, which is the default", ErrNotForEngine)
 	}
 	if user, password, _ := strings.Cut(s.Super, ":"); s.Super != "" && (user == "" || password == "") {
 		return fmt.Errorf("%w: the super user is not of the form USER:PASSWORD", ErrBadSpec) // omit the value, which may contain a password

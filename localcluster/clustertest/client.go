@@ -88,7 +88,7 @@ func Watches(t testing.TB, servers string) (sum int) {
 		_, rest, ok := strings.Cut(text, "zk_watch_count\t")
 		var n int
 		if _, err := fmt.Sscan(rest, &n); !ok || err != nil {
-			t.Fatalf("no zk_watch_count: %v", err)
+			t.Fatalf("cannot read zk_watch_count from mntr: %v", err)
 		}
 		sum += n
 	}

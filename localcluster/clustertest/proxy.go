@@ -125,7 +125,7 @@ func (p *Proxy) add(text string, optional bool) *Fault {
 	}
 	rule, err := p.proxy.Add(ctx, text, optional)
 	if bad, ok := errors.AsType[*fault.SyntaxError](err); ok {
-		p.t.Fatalf("the rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
+		p.t.Fatalf("invalid fault rule %q: %s; for example: %s", text, bad.Reason, bad.Example)
 	}
 	p.t.Cleanup(func() {
 		p.t.Helper()
