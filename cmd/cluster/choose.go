@@ -79,7 +79,7 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	isFlag := a.Line.Ensemble.Context != ""
 	switch {
 	case isFlag && cluster == "":
-		return choice{}, &cli.Failure{Op: "--context", Path: name, Err: &cli.UsageError{Reason: "the command needs a local cluster: name it, or give --cluster"}}
+		return choice{}, &cli.Failure{Op: "--context", Path: name, Err: &cli.UsageError{Reason: "the command needs a local cluster: specify its name as an argument or with --cluster"}}
 	case isFlag:
 		return choice{name: cluster}, nil
 	case cluster == "":
@@ -87,7 +87,7 @@ func chooseByContext(a *cli.App, name string) (choice, error) {
 	case cluster != localcluster.DefaultName:
 		// Scripts rely on up, status, env and logs using the default cluster "dev" in this case. If down used
 		// the context's cluster instead, "down; up" would delete one cluster and start another.
-		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " has the servers of cluster " + cluster + ", but you may mean dev"}, nil
+		return choice{name: localcluster.DefaultName, guessReason: "the context " + name + " points to cluster " + cluster + ", but the default cluster is dev, so the target is ambiguous"}, nil
 	}
 	return choice{name: cluster}, nil
 }

@@ -77,9 +77,9 @@ Exit codes:
 			case a.Line.Ensemble.Count() > 0:
 				return cli.UsageErrorf(cmd, "cluster run starts its own ensemble and cannot be used with --servers, --cluster or --context")
 			case wanted.Size < 1:
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
 			case faults.on && wanted.Size < chaos.MinSize:
-				return cli.UsageErrorf(cmd, "--chaos needs a minority of servers that can fail: give -n %d or more", chaos.MinSize)
+				return cli.UsageErrorf(cmd, "--chaos needs an ensemble that survives a server failure; use -n %d or more", chaos.MinSize)
 			case wanted.Dist != "" && wanted.Engine != "" && wanted.Engine != "apache":
 				return cli.UsageErrorf(cmd, "--dist requires --engine apache")
 			case len(sweepRules) > 0:
@@ -124,7 +124,7 @@ func runOn(cmd *cobra.Command, a *cli.App, wanted localcluster.Spec, faults *cha
 		}
 	}
 	if failed := shutDown(ctx, c); failed != nil {
-		a.Notice("the ensemble of the command did not shut down cleanly: " + failed.Error())
+		a.Notice("the temporary ensemble did not shut down cleanly: " + failed.Error())
 	}
 	return a.ChildResult(ctx, cmd, "", o, err)
 }

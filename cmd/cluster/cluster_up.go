@@ -61,12 +61,12 @@ script.`,
 				wanted.Name = chosen.name
 			}
 			if cmd.Flags().Changed("size") && wanted.Size < 1 {
-				return cli.UsageErrorf(cmd, "-n %d: an ensemble has at least 1 server", wanted.Size)
+				return cli.UsageErrorf(cmd, "-n %d: an ensemble must have at least 1 server", wanted.Size)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()
 			if locationflags.HasSeed(cmd) && clusterExists(wanted.Name) { // fail early; Up would reject this only after the seed data has been read
-				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed is for a new one: %s", wanted.Name, seedElsewhere.With(wanted.Name))
+				return cli.UsageErrorf(cmd, "cluster %s exists, and --seed can only be used for a new cluster: %s", wanted.Name, seedElsewhere.With(wanted.Name))
 			}
 			source, err := locationflags.OpenSeed(ctx, a, cmd, &wanted)
 			if err != nil {

@@ -82,7 +82,7 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case len(before) > 0 && f.Changed("fault") && cmd.ArgsLenAtDash() >= 0:
 		return cli.UsageErrorf(cmd, "unexpected argument %q before --; quote the rule so that it is one argument", before[0])
 	case len(before) > 0:
-		return cli.UsageErrorf(cmd, "%q is out of place: a command goes after --, the servers after -z, and a rule in quotes", before[0])
+		return cli.UsageErrorf(cmd, "unexpected argument %q; a command goes after --, servers go after -z, and a --fault rule must be quoted", before[0])
 	case f.Changed("log") && (p.log == "" || p.log == "-"):
 		return cli.UsageErrorf(cmd, "--log requires a file name")
 	case f.Changed("fault-seed") && p.ruleTexts == nil:
@@ -90,9 +90,9 @@ func (p *proxyFlags) validate(cmd *cobra.Command, before []string, getenv func(s
 	case p.requireFaults && p.ruleTexts == nil:
 		return cli.UsageErrorf(cmd, "--require-faults needs --fault")
 	case p.values && p.summary && p.log == "":
-		return cli.UsageErrorf(cmd, "--values is for the trace, which --summary replaces; --log FILE gives both")
+		return cli.UsageErrorf(cmd, "--values applies only to the trace, which --summary turns off; add --log FILE to get both")
 	case cmd.Flag("fenced").Value.String() == "true":
-		return cli.UsageErrorf(cmd, "--fenced: the proxy passes writes on unchanged, so it cannot fence them")
+		return cli.UsageErrorf(cmd, "--fenced cannot be used with the proxy, because it forwards writes unchanged")
 	}
 	for _, text := range p.ruleTexts {
 		rule, err := fault.Parse(text)

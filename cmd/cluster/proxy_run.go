@@ -89,7 +89,7 @@ func (r *proxyRun) listen(hasCommand bool) (err error) {
 		a.Notice("the proxy does not authenticate for its clients: each client must log in itself")
 	}
 	if slices.ContainsFunc(r.flags.rules, (*fault.Rule).IsRandom) && !r.cmd.Flags().Changed("fault-seed") {
-		a.Notice(seedFlag(r.flags.seed) + " repeats the choices of this run")
+		a.Notice(seedFlag(r.flags.seed) + " repeats the random faults of this run")
 	}
 	return nil
 }

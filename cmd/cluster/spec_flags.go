@@ -81,7 +81,7 @@ func (s *secretFlag) Set(text string) error {
 	s.source = text
 	if name, ok := strings.CutPrefix(text, "env:"); ok {
 		if *s.value = s.getenv(name); *s.value == "" {
-			return fmt.Errorf("the variable %s is not set", name)
+			return fmt.Errorf("the environment variable %s is not set", name)
 		}
 		return nil
 	}

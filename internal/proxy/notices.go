@@ -44,7 +44,7 @@ func (n *Notices) Add(text string) {
 // called at most once. The trace drops events rather than slow a client down, because that would change the
 // client's behaviour.
 func (n *Notices) AddSlowTrace() {
-	n.queue <- "the trace is read too slowly: it leaves events out, so that no client waits; --summary counts all"
+	n.queue <- "the trace is read too slowly; dropping events to avoid delaying clients (--summary counts all events)"
 }
 
 // AddTruncatedTrace queues a notice that the end of the trace is missing. It is exempt from the limit and

@@ -122,7 +122,7 @@ func (c *command) run(ctx context.Context, dir string, env []string) (time.Durat
 	return took, nil
 }
 
-var errNoZkCli = errors.New("there is no zkCli.sh: give the folder of Apache ZooKeeper with -dist")
+var errNoZkCli = errors.New("zkCli.sh not found; specify the Apache ZooKeeper directory with -dist")
 
 // zkCli returns the path of Apache's zkCli.sh, or "" if it is not found.
 func zkCli(dist string) string {

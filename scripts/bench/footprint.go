@@ -56,7 +56,7 @@ func (b *testbed) footprintTable(ctx context.Context, heading string, jobs int, 
 }
 
 func (b *testbed) measureFootprint(ctx context.Context, jobs int, argv []string) (w footprint, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("its jobs have not started"))
+	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("timed out waiting for the jobs to start"))
 	defer cancel()
 	cmd := b.command(ctx, append(argv[:len(argv):len(argv)], waitingJob...)...)
 	cmd.Stdin = itemLines(jobs)

@@ -159,10 +159,10 @@ func (e *ensemble) latencyUnderAttack(ctx context.Context, o *options, f *sample
 	for began, sampled := time.Now(), time.Now(); time.Since(began) < o.duration; {
 		t := time.Now()
 		if _, err := calm.Set("/calm", value, -1); err != nil {
-			return fmt.Errorf("an orderly client's set: %w", err)
+			return fmt.Errorf("the well-behaved client's set: %w", err)
 		}
 		if _, _, err := calm.Get("/calm"); err != nil {
-			return fmt.Errorf("an orderly client's get: %w", err)
+			return fmt.Errorf("the well-behaved client's get: %w", err)
 		}
 		times = append(times, time.Since(t))
 		if ctx.Err() != nil {

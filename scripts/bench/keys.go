@@ -152,11 +152,11 @@ func (t *typist) press(keys, text string) (time.Duration, error) {
 		select {
 		case b, ok := <-t.output:
 			if !ok {
-				return 0, fmt.Errorf("the shell has ended: %q", t.seen)
+				return 0, fmt.Errorf("the shell exited unexpectedly; output: %q", t.seen)
 			}
 			t.seen = append(t.seen, b...)
 		case <-timeout:
-			return 0, fmt.Errorf("no %q after %q: %q", text, keys, t.seen)
+			return 0, fmt.Errorf("timed out waiting for %q after typing %q; output: %q", text, keys, t.seen)
 		}
 	}
 	return time.Since(began), nil

@@ -133,7 +133,7 @@ func parse(args []string) (options, error) {
 	}
 	for _, p := range o.only {
 		if !slices.Contains(parts(), p) {
-			return o, fmt.Errorf("there is no part %q to measure; there are %s", p, strings.Join(parts(), ", "))
+			return o, fmt.Errorf("unknown benchmark %q; -only accepts %s", p, strings.Join(parts(), ", "))
 		}
 	}
 	switch {
@@ -144,11 +144,11 @@ func parse(args []string) (options, error) {
 	case o.rounds < 1 || o.runs < 1 || o.duration <= 0 || o.idle <= 0:
 		return o, errors.New("counts and durations must be above 0")
 	case o.readme != "" && o.zooctl != "":
-		return o, errors.New("-readme records the figures of this source: it does not go with -zooctl")
+		return o, errors.New("-readme cannot be used with -zooctl, because it records the results of this checkout")
 	case o.readme != "" && (o.cold || o.rounds < minRounds):
-		return o, fmt.Errorf("-readme wants warm servers and at least %d rounds", minRounds)
+		return o, fmt.Errorf("-readme requires at least %d rounds and cannot be used with -cold", minRounds)
 	case o.readme != "" && !slices.Equal(o.engines, []string{embedded, apache}):
-		return o, errors.New("-readme wants both engines: it does not go with -engines")
+		return o, errors.New("-readme requires both engines, so it cannot be used with -engines")
 	}
 	return o, o.checkWholeSections()
 }

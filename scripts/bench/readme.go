@@ -22,11 +22,11 @@ func splice(text, section, figures string) (string, error) {
 	begin := figuresBegin(section)
 	head, rest, ok := strings.Cut(text, begin)
 	if !ok {
-		return "", fmt.Errorf("it has no line %q", strings.TrimSpace(begin))
+		return "", fmt.Errorf("missing marker line %q", strings.TrimSpace(begin))
 	}
 	_, tail, ok := strings.Cut(rest, figuresEnd)
 	if !ok {
-		return "", fmt.Errorf("it has no %q after %q", figuresEnd, strings.TrimSpace(begin))
+		return "", fmt.Errorf("missing marker %q after %q", figuresEnd, strings.TrimSpace(begin))
 	}
 	return head + begin + strings.TrimRight(figures, "\n") + "\n" + figuresEnd + tail, nil
 }

@@ -54,7 +54,7 @@ func (o *options) checkWholeSections() error {
 	for _, s := range sections() {
 		for _, part := range s.parts {
 			if o.wantsAny(s.parts...) && !o.wants(part) {
-				return fmt.Errorf("-readme replaces whole tables: -only %s", strings.Join(s.parts, ","))
+				return fmt.Errorf("-readme replaces whole tables; use -only %s", strings.Join(s.parts, ","))
 			}
 		}
 	}

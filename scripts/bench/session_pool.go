@@ -139,7 +139,7 @@ func (c *sessionPool) waitUntil(ctx context.Context, done func() bool) error {
 			return fmt.Errorf("watching session: %w", c.err)
 		}
 		if ctx.Err() != nil {
-			return fmt.Errorf("%d events and %d replies came: %w", c.events, c.replies, context.Cause(ctx))
+			return fmt.Errorf("received only %d watch events and %d replies: %w", c.events, c.replies, context.Cause(ctx))
 		}
 		c.changed.Wait()
 	}
@@ -259,7 +259,7 @@ func (l *loader) submit(ctx context.Context, ops *[]wire.MultiOp, waiting *int, 
 		h.Decode(&d)
 		res.Decode(&d)
 		if d.Err() != nil || h.Err != wire.CodeOK || len(res.Results) == 0 || res.Results[0].Op == wire.OpError {
-			return fmt.Errorf("a multi of creations: %w, %w", d.Err(), h.Err)
+			return fmt.Errorf("create znodes with a multi: %w, %w", d.Err(), h.Err)
 		}
 	}
 	return nil

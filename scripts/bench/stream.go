@@ -121,14 +121,14 @@ func (s *stream) check(w *worker, frame []byte) error {
 	case d.Err() != nil:
 		return d.Err()
 	case h.Xid != w.xid:
-		return fmt.Errorf("answer %d to request %d", h.Xid, w.xid)
+		return fmt.Errorf("reply has xid %d, want %d", h.Xid, w.xid)
 	case h.Err != wire.CodeOK:
 		return h.Err
 	case w.task.op != wire.OpGetData:
 		return nil
 	}
 	if n := len(d.Bytes()); n != valueSize {
-		return fmt.Errorf("%d bytes came back, not %d", n, valueSize)
+		return fmt.Errorf("reply has %d bytes of data, want %d", n, valueSize)
 	}
 	return nil
 }

@@ -248,7 +248,7 @@ type workMark struct {
 // sampleAtNextItem waits until a job appends another item to the file named by done, and returns the progress
 // of worker pid at that moment.
 func markNextItem(ctx context.Context, done string, pid int) (workMark, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("no item was done"))
+	ctx, cancel := context.WithTimeoutCause(ctx, ensembleTimeout, errors.New("timed out waiting for the worker to complete an item"))
 	defer cancel()
 	for before := -1; ; {
 		text, err := os.ReadFile(done)

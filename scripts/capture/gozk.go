@@ -57,7 +57,7 @@ func goZookeeper(ctx context.Context, p *proxy) error {
 		select {
 		case <-events:
 		case <-ctx.Done():
-			return errors.New("an event did not come")
+			return errors.New("timed out waiting for a watch event")
 		}
 	}
 	want("delete of what has children", c.Delete("/go", -1), zk.ErrNotEmpty)
@@ -94,7 +94,7 @@ func goZookeeper(ctx context.Context, p *proxy) error {
 	select {
 	case <-data: // the client restored the watch after reconnecting
 	case <-ctx.Done():
-		return errors.New("the event after the cut did not come")
+		return errors.New("timed out waiting for the watch event after reconnecting")
 	}
 	return errors.Join(failed...)
 }

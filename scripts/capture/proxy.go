@@ -88,7 +88,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 	}
 	n := binary.BigEndian.Uint32(head[:])
 	if n > maxFrame {
-		return nil, errors.New("too long for a frame")
+		return nil, errors.New("frame exceeds the maximum size")
 	}
 	frame := append(head[:], make([]byte, n)...)
 	_, err := io.ReadFull(r, frame[4:])

@@ -112,13 +112,13 @@ func effects(h []record) (known map[string][]effect, bad []string) {
 		w, id := wrote[r.Path+"="+r.Value], fmt.Sprintf("%s 0x%x", r.Path, r.Mzxid)
 		switch before, ok := at[id]; {
 		case w == nil:
-			bad = append(bad, fmt.Sprintf("snapshot: %v found what nobody wrote", r))
+			bad = append(bad, fmt.Sprintf("snapshot: %v read a value that nobody wrote", r))
 		case w.Outcome == refused:
-			bad = append(bad, fmt.Sprintf("snapshot: %v found what %v wrote, which was refused", r, w))
+			bad = append(bad, fmt.Sprintf("snapshot: %v read the value of %v, which was refused", r, w))
 		case w.Outcome == done && w.Zxid != r.Mzxid:
-			bad = append(bad, fmt.Sprintf("snapshot: %v found what %v wrote at another zxid", r, w))
+			bad = append(bad, fmt.Sprintf("snapshot: %v read the value of %v at another zxid", r, w))
 		case ok && before != r.Value:
-			bad = append(bad, fmt.Sprintf("snapshot: %v found what others found to be %q", r, before))
+			bad = append(bad, fmt.Sprintf("snapshot: %v conflicts with another read of the same mzxid, which returned %q", r, before))
 		default:
 			at[id] = r.Value
 			add(w, r.Mzxid)
@@ -150,7 +150,7 @@ func checkSnapshots(h []record) []string {
 		}
 		switch {
 		case r.Code == wire.CodeOK && r.Mzxid > r.Zxid:
-			bad = append(bad, fmt.Sprintf("snapshot: %v shows what comes later", r))
+			bad = append(bad, fmt.Sprintf("snapshot: %v has an mzxid higher than the zxid of its reply", r))
 		case r.Code == wire.CodeOK && n > 0 && es[n-1].zxid > r.Mzxid:
 			bad = append(bad, fmt.Sprintf("snapshot: %v misses %v", r, es[n-1].by))
 		case r.Code == wire.CodeNoNode && n > 0 && es[n-1].exists && !doubt[r.Path]:
@@ -166,7 +166,7 @@ func checkZxids(h []record) []string {
 	by := map[int64]*record{}
 	for _, r := range byCall(h, acknowledged) {
 		if other := by[r.Zxid]; other != nil && (other.Client != r.Client || other.Call != r.Call) {
-			bad = append(bad, fmt.Sprintf("zxids: %v has that of %v", r, other))
+			bad = append(bad, fmt.Sprintf("zxids: %v has the same zxid as %v", r, other))
 		}
 		by[r.Zxid] = r
 	}

@@ -183,7 +183,7 @@ func checkExpiry(h []record, faults []span) []string {
 			switch {
 			case r.Kind == expired:
 				if l := heard[r.Session]; l != nil && r.Return < l.Call+r.Timeout {
-					bad = append(bad, fmt.Sprintf("expiry: %v, though its timeout is %v and it was heard of by %v", r, r.Timeout, l))
+					bad = append(bad, fmt.Sprintf("expiry: %v, though its timeout is %v and it was kept alive by %v", r, r.Timeout, l))
 				}
 			case r.Outcome != unknown && r.Kind != event && calm(r.Call, r.Return+relayTime):
 				heard[r.Session] = r

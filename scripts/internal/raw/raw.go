@@ -20,7 +20,7 @@ var (
 	// ErrExpired means that the session to be resumed has expired or is unknown to the server.
 	ErrExpired = errors.New("the session has expired")
 	// ErrEnded means that the server closed the connection.
-	ErrEnded = errors.New("the server ended the connection")
+	ErrEnded = errors.New("the server closed the connection")
 )
 
 // Conn is one connection to a server. Its reads are buffered.
@@ -112,7 +112,7 @@ func (c *Conn) Receive(xid int32, onEvent func(Reply) error) (Reply, error) {
 			return r, d.Err()
 		}
 		if r.Xid != wire.XidNotification || onEvent == nil {
-			return r, fmt.Errorf("a reply to %d, want one to %d", r.Xid, xid)
+			return r, fmt.Errorf("reply has xid %d, want %d", r.Xid, xid)
 		}
 		if err := onEvent(r); err != nil {
 			return r, err

@@ -49,7 +49,7 @@ func parse(page string) ([]block, error) {
 		opening := fence.FindStringSubmatch(lines[i])
 		if opening == nil {
 			if unfenced.MatchString(lines[i]) {
-				return nil, fmt.Errorf("line %d: a transcript runs only between lines of ```", i+1)
+				return nil, fmt.Errorf("line %d: a transcript must be inside a ``` code block", i+1)
 			}
 			continue
 		}

@@ -91,7 +91,7 @@ func repositoryRoot() (string, error) {
 			return dir, nil
 		}
 	}
-	return "", errors.Join(err, errors.New("no folder above the test has a go.mod"))
+	return "", errors.Join(err, errors.New("no go.mod found in the working directory or its parents"))
 }
 
 // Command returns a command that runs bash with args, in the sandbox's directory and environment.

@@ -30,7 +30,7 @@ func (p *peer) recordFired(label string, w watches) error {
 	select {
 	case <-passed:
 	case <-time.After(waitTimeout):
-		return errors.New("an event never came")
+		return errors.New("timed out waiting for a watch event")
 	}
 	var all []string
 	for name, c := range w {
@@ -135,7 +135,7 @@ func (p *peer) locks() error {
 	for n, end := 0, time.Now().Add(waitTimeout); n < 2; {
 		names, _, err := p.Children("/lock/of/two")
 		if err != nil || time.Now().After(end) {
-			return errors.Join(err, errors.New("the second never queued"))
+			return errors.Join(err, errors.New("the second session never queued for the lock"))
 		}
 		n = len(names)
 	}
@@ -150,7 +150,7 @@ func (p *peer) locks() error {
 	case err := <-got:
 		p.result("second", err)
 	case <-time.After(waitTimeout):
-		return errors.New("the second never got the lock")
+		return errors.New("the second session never acquired the lock")
 	}
 	p.result("first unlocks again", first.Unlock())
 	p.result("second unlocks", second.Unlock())

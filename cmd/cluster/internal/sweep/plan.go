@@ -184,7 +184,7 @@ func (r *recorder) trials() ([]trial, error) {
 	}
 	if len(all) == 0 {
 		return nil, &failure.UsageError{
-			Reason: "--sweep: the command sent no requests for its znodes through the proxy",
+			Reason: "--sweep: the command sent no requests through the proxy that a fault could be injected into",
 			Hint:   "the code under test must connect to $ZK_HOSTS or $ZOOCTL_SERVERS",
 		}
 	}
