@@ -19,7 +19,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// fourLetterWords are the four-letter words, each with a description.
+// fourLetterWords lists the supported four-letter words in cobra's completion format: the word, a tab and a
+// description. "Keeper" means ClickHouse Keeper.
 var fourLetterWords = []string{
 	"conf\tconfiguration", "cons\tconnections", "crst\tresets the figures of connections", "dirs\tsize of files", "dump\tsessions and ephemeral znodes",
 	"envi\tenvironment", "gtmk\ttrace mask", "hash\tdigests of the tree", "isro\twhether it is read-only", "mntr\tall figures", "ruok\twhether it runs",
@@ -37,7 +38,7 @@ var adminServerCommands = []string{
 // resetCommands are the words and commands that change a server's state.
 var resetCommands = []string{"crst", "srst", "connection_stat_reset", "observer_connection_stat_reset", "stat_reset"}
 
-// serverAnswer is the answer of one server.
+// serverAnswer is one server's reply to a four-letter word or an AdminServer command.
 type serverAnswer struct {
 	Server string `json:"server"`
 	Answer any    `json:"answer"` // the reply text, or the JSON object from an AdminServer
@@ -137,10 +138,11 @@ func askAll(ctx context.Context, cfg ops.Config, ask func(ctx context.Context, s
 // unreachableError is the error of a server that did not answer.
 type unreachableError struct{ error }
 
-// Is gives the error the exit code of an unreachable server.
+// Is matches [ops.ErrNoServer], so that the command exits with the code for an unreachable server.
 func (*unreachableError) Is(target error) bool { return target == ops.ErrNoServer }
 
-// showAnswers prints answers unchanged. With several servers, each answer has the address above it.
+// answersView renders the servers' replies verbatim. If several servers were queried, each reply is preceded
+// by its server's address.
 func showAnswers(answers []serverAnswer, several bool) render.View {
 	var texts []string
 	for _, t := range answers {

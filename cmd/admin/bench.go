@@ -14,7 +14,7 @@ import (
 	"github.com/zooctl/zooctl/ops/load"
 )
 
-// benchFlags holds the flags of bench. The read method parses mix and sizes into plan.
+// benchFlags holds the flags of the bench command.
 type benchFlags struct {
 	mix, sizes string
 	plan       load.Plan
@@ -78,7 +78,7 @@ clients. That includes requests that are still unsent at the end.`,
 	return cmd
 }
 
-// read parses the flags into the plan.
+// parse parses --mix and --size into f.plan and validates the plan.
 func (f *benchFlags) read(cmd *cobra.Command) (err error) {
 	if f.plan.Mix, err = load.ParseMix(f.mix); err != nil {
 		return cli.UsageErrorf(cmd, "--mix: %v", err)

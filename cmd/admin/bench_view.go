@@ -33,7 +33,8 @@ func readResult(name string) (*load.Result, error) {
 	return &r, nil
 }
 
-// comparedResult is a Result with its baseline.
+// comparedResult is the JSON and YAML output of bench: this run's result, plus the earlier result given with
+// --compare.
 type comparedResult struct {
 	*load.Result
 
@@ -52,7 +53,7 @@ func benchView(result, before *load.Result, histogram bool) render.View {
 	return render.Parts{Value: value, Views: []render.View{table, histogramView(result)}}
 }
 
-// benchColumn is a measurement that exists for each kind of request.
+// benchColumn describes a numeric column of the result table, such as a latency percentile.
 type benchColumn struct {
 	name   string
 	number func(load.Requests) float64
@@ -97,7 +98,8 @@ func benchColumns() []render.Column[load.Requests] {
 	return columns
 }
 
-// comparedColumns shows the change beside each number.
+// comparedColumns returns the columns for --compare: throughput, p50, p99 and p99.9, each followed by its
+// percentage change from the earlier run.
 func comparedColumns(before *load.Result) []render.Column[load.Requests] {
 	was := make(map[load.Op]load.Requests)
 	for _, r := range before.Requests {
@@ -122,7 +124,7 @@ func percentChange(was, is float64) string {
 // barWidth is the length of the longest bar of a histogram.
 const barWidth = 40
 
-// histogramView is the histogram of all requests.
+// histogramView renders the latency histogram for all request types combined.
 func histogramView(result *load.Result) render.View {
 	buckets := result.Requests[len(result.Requests)-1].Spread
 	most := int64(1)

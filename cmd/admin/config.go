@@ -17,7 +17,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// standaloneError returns the error for a standalone server.
+// standaloneError returns the error for a membership command that was run against a standalone server.
 func standaloneError(cmd *cobra.Command) error {
 	return &cli.Failure{
 		Op: cli.CommandName(cmd), Err: errtext.New(ops.ErrUnsupported, "the server is standalone: it has no other members"),

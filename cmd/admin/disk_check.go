@@ -17,8 +17,8 @@ import (
 
 // diskReport is the result of disk check in JSON and YAML.
 type diskReport struct {
-	Sound        bool              `json:"sound"`
-	Starts       *bool             `json:"starts,omitempty"` // unknown for a single file
+	Sound        bool              `json:"sound"`            // no finding is worse than info
+	Starts       *bool             `json:"starts,omitempty"` // whether a server would start; nil if only one file was checked
 	LosesData    *bool             `json:"loses_data,omitempty"`
 	Zxid         int64             `json:"zxid"`
 	Time         time.Time         `json:"time,omitzero"`
@@ -31,7 +31,7 @@ type diskReport struct {
 	Logs         int               `json:"logs"`
 	Transactions int               `json:"transactions"`
 	Findings     []datadir.Finding `json:"findings"`
-	Spare        []string          `json:"spare"`
+	Spare        []string          `json:"spare"` // files that can safely be deleted
 	SpareBytes   int64             `json:"spare_bytes"`
 }
 
@@ -156,6 +156,7 @@ func diskPage(a *cli.App, r *datadir.Report, value diskReport) string {
 	return strings.Join(lines, "\n")
 }
 
+// diskVerdict summarizes in one sentence whether a server would start from the checked files.
 func diskVerdict(r *datadir.Report) string {
 	switch {
 	case r.OneFile && r.Healthy():

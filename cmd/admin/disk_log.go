@@ -33,7 +33,7 @@ const maxDamageShown = 10
 type diskLogFlags struct {
 	session      string
 	since, until location.Point
-	fold         bool
+	fold         bool // collapse each recursive delete into one row
 	summary      bool
 }
 
@@ -183,10 +183,12 @@ func (f *diskLogFlags) parse(a *cli.App, cmd *cobra.Command, args []string) (dir
 // damageList collects the damage found in the logs, so that it can be reported after the changes are printed.
 type damageList struct {
 	entries        []*datadir.Damage
-	mayHideChanges bool  // changes may be missing
+	mayHideChanges bool  // some of the damage may have made transactions unreadable
 	failure        error // the error that stopped reading, if any
 }
 
+// collect returns changes without the [*datadir.Damage] errors, which it records in d. Any other error stops
+// the iteration.
 func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq2[*datadir.Change, error] {
 	return func(yield func(*datadir.Change, error) bool) {
 		for c, err := range changes {
@@ -210,6 +212,7 @@ func (d *damageList) collect(changes iter.Seq2[*datadir.Change, error]) iter.Seq
 	}
 }
 
+// report prints the collected damage. It returns an error if changes may be missing from the listing.
 func (d *damageList) report(a *cli.App, env *location.Env, name string) error {
 	for _, bad := range d.entries {
 		if bad.MayHideTxns() {

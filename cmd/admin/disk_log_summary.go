@@ -8,7 +8,7 @@ import (
 	"github.com/zooctl/zooctl/cmd/render"
 )
 
-// logSummary is disk log --summary in JSON and YAML.
+// logSummary is the JSON and YAML output of 'disk log --summary'.
 type logSummary struct {
 	Patterns    []datadir.PatternWrites `json:"patterns"`
 	Sessions    []sessionWrites         `json:"sessions"`

@@ -87,7 +87,7 @@ func changesView(a *cli.App, changes iter.Seq2[*datadir.Change, error]) render.V
 	}}
 }
 
-// allColumnsWidth is the narrowest window that has room for the details.
+// allColumnsWidth is the minimum terminal width at which the "details" column is shown.
 const allColumnsWidth = 120
 
 const previewColumns = 60
@@ -137,7 +137,7 @@ func aclOf(c *datadir.Change) []string {
 
 // changeDetails is the content of the "details" column. Zero values are omitted.
 type changeDetails struct {
-	bytes            int // -1 without data
+	bytes            int // size of the written value, or -1 if the change has no value
 	version, timeout int32
 	ttl              int64
 	znodes           int

@@ -15,7 +15,8 @@ import (
 // maxFindingsShown limits the findings per rule in text output. It does not apply to JSON and YAML.
 const maxFindingsShown = 10
 
-// showReport prints the findings and the rules that were not checked. whole is true if all znodes were read.
+// showReport prints the findings and the rules that were not checked. complete is true if all znodes were
+// read.
 func showReport(a *cli.App, r *doctor.Report, whole bool) error {
 	shown, hidden := make(map[string]int), make(map[string]int)
 	var rows []doctor.Finding
@@ -69,7 +70,8 @@ func uncheckedText(u doctor.Unchecked) string {
 	return fmt.Sprintf("not checked on %s: %s; %s", strings.Join(u.Servers, ", "), strings.Join(u.Rules, ", "), why)
 }
 
-// conclusion sums up a report.
+// summarizeReport returns a one-sentence summary that counts the findings by severity and mentions skipped
+// checks.
 func conclusion(r *doctor.Report, whole bool) string {
 	counts := make(map[doctor.Severity]int)
 	for _, f := range r.Findings {

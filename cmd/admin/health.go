@@ -73,6 +73,8 @@ Exit codes:
 	return cmd
 }
 
+// examine samples the selected ensemble and returns its state and the health verdict. With -w, it keeps
+// sampling until the ensemble is healthy or the wait expires.
 func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health.Picture, health.Verdict, error) {
 	ctx := cmd.Context()
 	ensemble, err := a.DialConfig(ctx, 0)
@@ -90,8 +92,8 @@ func examine(a *cli.App, cmd *cobra.Command, p sourceFlags, alone bool) (*health
 	return s.Picture(), v, ctx.Err()
 }
 
-// gapsOf returns notes about the members that could not be checked. It returns nil with --alone, where the
-// verdict covers only one server.
+// uncheckedMemberNotes returns notes about the ensemble members that could not be checked. It returns nil
+// with --alone, where the verdict covers only one server.
 func gapsOf(p *health.Picture, v health.Verdict) []string {
 	switch {
 	case v.Alone:

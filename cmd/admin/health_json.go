@@ -16,7 +16,7 @@ type healthJSON struct {
 	Voters   *int          `json:"voters"` // Voters, InSync and Unasked are nil if unknown
 	InSync   *int          `json:"in_sync"`
 	Unasked  *int          `json:"unasked"`
-	Gaps     []string      `json:"gaps"`
+	Gaps     []string      `json:"gaps"` // notes about members that could not be checked
 }
 
 type troubleJSON struct {
@@ -37,9 +37,9 @@ type serverJSON struct {
 	Opened  float64            `json:"session_ms,omitempty"`
 	Synced  float64            `json:"sync_ms,omitempty"`
 	Metrics map[string]float64 `json:"metrics"`
-	Unseen  map[string]string  `json:"unseen,omitempty"`
+	Unseen  map[string]string  `json:"unseen,omitempty"` // the reason for each unanswered query
 	Aliases []string           `json:"aliases,omitempty"`
-	Behind  []int64            `json:"behind,omitempty"`
+	Behind  []int64            `json:"behind,omitempty"` // IDs of the servers behind this address, if it is a load balancer
 }
 
 func healthOf(s *health.Picture, v health.Verdict) healthJSON {

@@ -137,7 +137,8 @@ func countServing(p *health.Picture) string {
 	return fmt.Sprintf("%d of %d servers serve, %d not seen", serving, all, unknown)
 }
 
-// metricsByWord lists the metrics that only one four-letter word provides.
+// metricsByWord maps a four-letter word to a description of the metrics that are missing if a server does not
+// answer it.
 var metricsByWord = map[string]string{"srvr": "role, zxid and latency", "mntr": "watches, size and fsync times"}
 
 // notesOf returns notes about the servers that were not queried and the metrics that are missing.
@@ -166,7 +167,8 @@ func missingMetricNotes(p *health.Picture) []string {
 	return notes
 }
 
-// inSync returns the number of voters in sync, if it is certain.
+// votersInSync returns the number of voting members that are in sync with the leader. known is false if the
+// servers' replies do not determine the exact number.
 func inSync(p *health.Picture) (n int, known bool) {
 	if p.Census == nil || p.Assumed {
 		return 0, false
@@ -182,7 +184,8 @@ var troubleColumns = []render.Column[health.Trouble]{
 	{Name: "reason", Cell: func(t health.Trouble) any { return orDash(t.What) }},
 }
 
-// verdictLines returns a line for each problem, or one line if the ensemble is healthy.
+// verdictRows returns a table row for each problem. If there are no problems, it returns one zero row, which
+// renders as "healthy".
 func verdictLines(v health.Verdict) []health.Trouble {
 	if len(v.Troubles) == 0 {
 		return []health.Trouble{{}}
@@ -243,7 +246,7 @@ func wide(c render.Column[health.Server]) render.Column[health.Server] {
 	return c
 }
 
-// metricColumn is a column for one of the metrics. Latencies are in milliseconds.
+// metricColumn returns a table column that shows the given metric, or "-" if the server did not report it.
 func metricColumn(name, metric string) render.Column[health.Server] {
 	return render.Column[health.Server]{Name: name, Cell: func(s health.Server) any {
 		v, ok := s.Metrics[metric]
@@ -263,7 +266,8 @@ func idOf(s health.Server) (id int64, known bool) {
 	return s.ID, len(s.Behind) == 0 && (s.Err == nil || s.ID != 0)
 }
 
-// role returns the role of a server, or "down" if it accepts no session.
+// roleCell returns the table cell for a server's role. It shows "down" for a failed server and "-" if the
+// state is unknown.
 func role(s health.Server) render.State {
 	switch {
 	case s.Role == health.ReadOnly:

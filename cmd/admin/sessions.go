@@ -89,7 +89,8 @@ func parseSession(cmd *cobra.Command, s string) (int64, error) {
 }
 
 // findSessions lists the sessions of the selected ensemble, and prints notices about information that the
-// servers did not provide. unread reports the znodes that could not be read while looking for ephemerals.
+// servers did not provide. scanErr is non-nil if some znodes could not be read during the search for
+// ephemeral znodes. The list is still usable in that case.
 func findSessions(ctx context.Context, a *cli.App, p sourceFlags) (all []session, unread, err error) {
 	cfg, err := a.DialConfig(ctx, 0)
 	if err != nil {

@@ -61,7 +61,8 @@ not allow this; there, zooctl says which client to stop.`,
 	}
 }
 
-// embeddedCluster returns the target's local cluster, or nil if the target is not an embedded cluster.
+// embeddedCluster returns the local cluster behind the selected ensemble. It returns nil unless the ensemble
+// is a local cluster that runs zooctl's embedded server.
 func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, error) {
 	c := a.Shell.Demo
 	if c == nil || a.Line.Ensemble.Count() > 0 {
@@ -84,7 +85,8 @@ func embeddedCluster(ctx context.Context, a *cli.App) (*localcluster.Cluster, er
 	return c, nil
 }
 
-// explainForeignSession explains how to end a session that only its own client can close.
+// explainForeignSession returns the error for a session that zooctl cannot close. The error's hint identifies
+// the client that the user has to stop.
 func explainForeignSession(ctx context.Context, cmd *cobra.Command, a *cli.App, p sourceFlags, id int64) error {
 	all, _, err := findSessions(ctx, a, p)
 	if err != nil {

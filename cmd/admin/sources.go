@@ -12,11 +12,11 @@ import (
 
 // sourceFlags select additional sources of server information, besides the client ports in --servers.
 type sourceFlags struct {
-	admin, metrics uint16 // HTTP ports with metrics that the client port does not provide
+	admin, metrics uint16 // HTTP ports of the AdminServer and the Prometheus endpoint; 0 if unused
 	discover       bool
 }
 
-// sourcesHelp explains the flags.
+// sourcesHelp is the help paragraph shared by the commands that accept all of sourceFlags.
 const sourcesHelp = `Servers answer few four-letter words unless 4lw.commands.whitelist allows more.
 --admin-port and --metrics-port get the missing
 numbers in other ways.`

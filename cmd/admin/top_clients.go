@@ -13,17 +13,17 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// client is the traffic, watches and ephemeral znodes of one connection.
+// clientRow is a row of top's client table: the traffic, watches and ephemeral znodes of one connection.
 type client struct {
 	ops.Client
 	server   string
 	requests number
 	holds    health.Holding
-	unlisted bool // holds may be incomplete, because wchc or dump was not answered
+	unlisted bool // holdings may be incomplete, because wchc or dump was not answered
 }
 
-// clientsOf returns the clients in sample s. Request rates are measured since the earlier sample. Watches and
-// ephemeral znodes come from the holders sample.
+// buildClientRows returns a row for each client in sample s. Request rates are measured since the earlier
+// sample. Watches and ephemeral znodes come from holdingsSample, which is refreshed less often.
 func clientsOf(s, earlier, holders *health.Picture) []client {
 	held, unlisted := heldBySession(holders), sessions.NotAnswering(holders, "wchc")
 	noEphemerals := sessions.NoneAnswers(holders, "dump")

@@ -27,9 +27,9 @@ type topPage struct {
 	answerTimeout time.Duration // how long each sample waits for a server
 
 	now, before *health.Picture
-	sample      *health.Sample // the sample from which now was derived
+	sample      *health.Sample // the raw sample from which current was derived
 	verdict     health.Verdict
-	history     map[string][]serverLoad // by server
+	history     map[string][]serverLoad // recent loads by server address, for the sparklines
 
 	help                               bool            // the page that explains keys and columns is shown
 	clients                            bool            // the clients page is shown instead of the servers page
@@ -85,7 +85,7 @@ func (p *topPage) addSample(s *health.Picture) {
 	}
 }
 
-// Key handles a key.
+// Key handles a key press.
 func (p *topPage) Key(key string) {
 	if p.help && key != "ctrl+c" {
 		p.help = key != "esc" && key != "q" && key != "?"
@@ -107,10 +107,10 @@ func (p *topPage) Key(key string) {
 	}
 }
 
-// Paste does nothing: there is nothing to type.
+// Paste ignores pasted text, because the page has no input field.
 func (p *topPage) Paste(string) {}
 
-// Rows draws the window.
+// Rows renders the page for a window of the given size.
 func (p *topPage) Rows(width, height int) []screen.Row {
 	if p.help {
 		return helpRows()
@@ -190,7 +190,7 @@ func scaledChart(values []float64, unit string, width int) string {
 	values = values[max(0, len(values)-(width-scale)):]
 	highest := 0.0
 	for _, v := range values {
-		if v > highest { // skips NaN, unlike max
+		if v > highest { // the built-in max would propagate NaN, which marks a missing metric
 			highest = v
 		}
 	}
@@ -209,7 +209,7 @@ func (p *topPage) clientRows(width, height int) []screen.Row {
 	return append(rows, p.clientTable.Rows(clientsOf(p.clientSample, p.previousClientSample, p.holders), width, height-len(rows))...)
 }
 
-// noteRows returns one row per note, up to room rows.
+// noteRows renders each note as a warning row. It returns at most maxRows rows.
 func noteRows(notes []string, room int) []screen.Row {
 	var rows []screen.Row
 	for _, note := range notes[:min(len(notes), max(room, 0))] {

@@ -28,7 +28,7 @@ type serverLoad struct {
 	Unasked     int       `json:"unasked,omitempty"` // number of members that were not queried and so have no row
 }
 
-// number is a metric, or NaN if the server did not report it.
+// metricValue is the value of a metric, or NaN if the server did not report it.
 type number float64
 
 // unreported is a metric that the server did not report.

@@ -22,7 +22,7 @@ func (c *catalog) UnmarshalYAML(n *yaml.Node) error {
 // maxMerges limits the nesting of YAML merge keys ("<<"), since a mapping can merge itself.
 const maxMerges = 10
 
-// add adds the contexts in a YAML mapping. merges is the remaining depth allowed for merge keys.
+// add adds the contexts in a YAML mapping. depthLeft is the remaining nesting depth allowed for merge keys.
 func (c *catalog) add(n *yaml.Node, merges int) error {
 	lines := make(map[string]int)
 	if n = resolveAlias(n); n.Kind != yaml.MappingNode {

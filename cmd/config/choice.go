@@ -10,8 +10,8 @@ import (
 
 const (
 	choiceFile   = "current"
-	previousFile = "previous" // the choice before the current one
-	formerFile   = "former"   // the name of the cluster that was the choice until it was brought down
+	previousFile = "previous" // stores the previous default ensemble, for 'context use -'
+	formerFile   = "former"   // stores the name of the default cluster after it is shut down
 )
 
 // Choice identifies the default ensemble: a context or a local cluster. At most one field is set.
@@ -23,10 +23,10 @@ type Choice struct {
 // IsZero reports whether nothing is chosen.
 func (c Choice) IsZero() bool { return c == Choice{} }
 
-// Current returns the choice that was stored last. It is zero if there is none.
+// Current returns the stored default ensemble, or the zero Choice if there is none.
 func (d Dirs) Current() (Choice, error) { return d.choice(choiceFile) }
 
-// Previous returns the choice before the current one.
+// Previous returns the ensemble that was the default before the current one, or the zero Choice.
 func (d Dirs) Previous() (Choice, error) { return d.choice(previousFile) }
 
 func (d Dirs) choice(file string) (Choice, error) {
@@ -45,7 +45,8 @@ func (d Dirs) choice(file string) (Choice, error) {
 	return Choice{}, &FileError{filepath.Join(d.State, file), errors.New(`want one line, "context NAME" or "cluster NAME"; remove the file to choose nothing`)}
 }
 
-// Choose makes c the current choice. The zero Choice clears it.
+// Choose stores c as the default ensemble and remembers the old default for [Dirs.Previous]. The zero Choice
+// clears the default.
 func (d Dirs) Choose(c Choice) error {
 	if last, err := d.Current(); err == nil && !last.IsZero() && last != c {
 		if err := write(d.State, previousFile, []byte(last.String()+"\n")); err != nil {
@@ -98,7 +99,8 @@ func (d Dirs) remove(name string) error {
 	return err
 }
 
-// String returns the choice as it is stored.
+// String returns "cluster NAME" or "context NAME", which is also the stored format. It returns "" for the
+// zero Choice.
 func (c Choice) String() string {
 	switch {
 	case c.Cluster != "":

@@ -97,7 +97,7 @@ func oneLine(err error) error {
 	return errors.New(string(bytes.TrimPrefix(line, []byte("yaml: "))))
 }
 
-// Context returns the context of that name, or ErrNoContext.
+// Context returns the named context, or [ErrNoContext] if it does not exist.
 func (d Dirs) Context(name string) (Context, error) {
 	all, err := d.contexts()
 	if err != nil {
@@ -113,7 +113,7 @@ func (d Dirs) Context(name string) (Context, error) {
 // Duration is a time.Duration whose text form is parsed by [ParseDuration].
 type Duration time.Duration
 
-// UnmarshalText reads a duration.
+// UnmarshalText parses text with [ParseDuration].
 func (d *Duration) UnmarshalText(text []byte) error {
 	v, err := ParseDuration(string(text))
 	*d = Duration(v)

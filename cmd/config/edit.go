@@ -63,7 +63,7 @@ func (d Dirs) PutContext(name string, c Context, replace bool) error {
 	})
 }
 
-// RemoveContext removes a context from the user's file.
+// RemoveContext removes a context from config.yaml. It returns [ErrNoContext] if the context does not exist.
 func (d Dirs) RemoveContext(name string) error {
 	return d.edit(func(all map[string]Context, contexts *yaml.Node) error {
 		if _, found := all[name]; !found {
@@ -153,7 +153,8 @@ func contextsIn(doc *yaml.Node) *yaml.Node {
 	return root.Content[at+1]
 }
 
-// keyIndex returns the index of a key in a mapping, or -1. Its value follows it.
+// keyIndex returns the index of the named key in mapping.Content, or -1. The key's value is at the next
+// index.
 func keyIndex(mapping *yaml.Node, name string) int {
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		if k := mapping.Content[i]; k.Tag != "!!merge" && resolveAlias(k).Value == name {

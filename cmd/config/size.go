@@ -14,8 +14,8 @@ const maxSize = 1<<31 - 1
 
 var errSize = errors.New("not a number of bytes such as 1048575, 0xfffff, 512k or 4m")
 
-// ParseSize reads a number of bytes as Java's jute.maxbuffer does, in decimal or hexadecimal, or with
-// k, m or g for powers of 1024.
+// ParseSize parses a positive byte count. Like jute.maxbuffer in Java, it accepts decimal and hexadecimal
+// numbers. A decimal number may also have the suffix k, m or g, for powers of 1024.
 func ParseSize(s string) (Size, error) {
 	base, unit := 16, int64(1)
 	digits, isHex := strings.CutPrefix(strings.ToLower(s), "0x")
@@ -41,7 +41,7 @@ func ParseSize(s string) (Size, error) {
 	return Size(int64(n) * unit), nil
 }
 
-// UnmarshalText reads a size.
+// UnmarshalText parses text with [ParseSize].
 func (s *Size) UnmarshalText(text []byte) error {
 	v, err := ParseSize(string(text))
 	*s = v

@@ -8,7 +8,7 @@ import (
 // appManagedSuffixes lists path suffixes under which well-known applications deliberately retain sequential
 // znodes and clean them up themselves.
 var appManagedSuffixes = []string{
-	"/task_queue/ddl", // ClickHouse: the last 1000 statements ON CLUSTER
+	"/task_queue/ddl", // ClickHouse keeps its last 1000 ON CLUSTER statements
 	// Kafka deletes old notifications only when a new one comes.
 	"/config/changes", "/kafka-acl-changes", "/kafka-acl-extended-changes", "/delegation_token/token_changes",
 	// Solr keeps the results of the last asynchronous requests, whose ids its users choose.
@@ -21,8 +21,8 @@ func isAppManaged(z *znode, parent *parentZnode) bool {
 	return (parent != nil && parent.appManaged) || isClickHouseTable(z.children) || slices.ContainsFunc(appManagedSuffixes, hasEnd)
 }
 
-// isClickHouseTable reports whether a znode with these children is a replicated table. Its replicas need the
-// last entries of "log" and "blocks", however old they are.
+// isClickHouseTable reports whether a znode with these children is a ClickHouse replicated table. The table's
+// replicas need the last entries under "log" and "blocks", regardless of their age.
 func isClickHouseTable(children []string) bool {
 	lacks := func(name string) bool { return !slices.Contains(children, name) }
 	return !slices.ContainsFunc([]string{"block_numbers", "log", "metadata", "replicas"}, lacks)

@@ -20,7 +20,7 @@ var certificateRules = []Rule{{
 
 // certificate is a client or server TLS certificate, with its origin.
 type certificate struct {
-	where string // a server, or the client's file
+	where string // the server's address, or the client's certificate file
 	*x509.Certificate
 }
 

@@ -86,8 +86,8 @@ func (s *Servers) shortSessions() []evidence {
 // defaultSyncLimit is the syncLimit in Apache ZooKeeper's sample configuration.
 const defaultSyncLimit = 5
 
-// syncTime returns how long a server continues without the leader; 0 if that is unknown, or the server is
-// standalone.
+// syncTimeout returns tickTime times syncLimit, which is how long a server keeps serving after it loses
+// contact with the leader. It returns 0 if tickTime is unknown or the server is standalone.
 func syncTime(x *health.Server) time.Duration {
 	tick, _ := strconv.Atoi(x.Conf["tickTime"])
 	limit, err := strconv.Atoi(x.Conf["syncLimit"])
@@ -100,6 +100,7 @@ func syncTime(x *health.Server) time.Duration {
 	return time.Duration(tick*limit) * time.Millisecond
 }
 
+// unevenClients reports the busiest server if it has at least limit times the average number of clients.
 func (s *Servers) unevenClients(limit int64) []evidence {
 	clients := s.clients()
 	sum, most := 0, ""
@@ -115,6 +116,7 @@ func (s *Servers) unevenClients(limit int64) []evidence {
 	return []evidence{{most, fmt.Sprintf("%d of %d clients, and %d servers", len(clients[most]), sum, len(clients))}}
 }
 
+// crowdedHosts reports client hosts that use at least limit percent of a server's maxClientCnxns.
 func (s *Servers) crowdedHosts(limit int64) []evidence {
 	var all []evidence
 	for _, x := range s.picture().Servers {
@@ -157,6 +159,7 @@ func (s *Servers) addresses() map[int64]string {
 // maxHosts limits the client hosts listed in a watch-herd finding.
 const maxHosts = 3
 
+// herds reports znodes that more than limit sessions watch, so that one change wakes a thundering herd.
 func (s *Servers) herds(limit int64) []evidence {
 	var all []evidence
 	addresses := s.addresses()
@@ -179,6 +182,7 @@ func (s *Servers) herds(limit int64) []evidence {
 	return all
 }
 
+// heavyWatchers reports sessions whose watched paths add up to at least limit percent of jute.maxbuffer.
 func (s *examination) heavyWatchers(limit int64) []evidence {
 	type load struct{ paths, bytes int }
 	loads := make(map[int64]load)

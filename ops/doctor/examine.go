@@ -61,7 +61,7 @@ func (r *Report) Worst() Severity {
 	return worst
 }
 
-// examination holds the input of the rules, and their findings.
+// examination is the state of one doctor run: the data that the rules inspect and the findings so far.
 type examination struct {
 	Options
 
@@ -107,7 +107,8 @@ func Examine(ctx context.Context, conn *ops.Conn, servers *Servers, o Options) (
 	return s.applyFinalRules(), err
 }
 
-// applyFinalRules applies the rules for the servers and sessions, once the tree has been seen.
+// applyFinalRules applies the ensemble-wide rules and returns the report. It must run after any tree scan,
+// because the session rules use data that the scan collects.
 func (s *examination) applyFinalRules() *Report {
 	for i := range s.rules {
 		if r := &s.rules[i]; r.ensemble != nil {

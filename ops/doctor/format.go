@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// These functions format limits and evidence.
+// This file formats the numbers in rule thresholds and findings.
 
 func formatNumber(n int64) string {
 	digits := strconv.FormatInt(n, 10)
@@ -32,7 +32,8 @@ func formatBytes(n int64) string {
 
 func formatMillis(n int64) string { return (time.Duration(n) * time.Millisecond).String() }
 
-// formatAge writes a number of seconds in its largest unit.
+// formatAge formats an age in whole days from 48 hours up, in whole hours from one hour up, and otherwise as
+// a time.Duration.
 func formatAge(seconds int64) string {
 	d := time.Duration(seconds) * time.Second
 	switch {

@@ -62,9 +62,9 @@ var lockRules = []Rule{
 	},
 }
 
-// lockQueue is the queue of a lock or an election.
+// lockQueue summarizes the contenders of a lock or election, which are sequential children of one znode.
 type lockQueue struct {
-	first         string // the name of its first znode, or ""
+	first         string // name of the contender with the lowest sequence number, or ""
 	owner         int64  // the session that owns the first znode, or 0
 	firstStat     ops.Stat
 	owners        map[int64]bool // the sessions in the queue
@@ -96,7 +96,7 @@ func (q *lockQueue) add(s *examination, path, name string, stat *ops.Stat) {
 	}
 }
 
-// lockWait is one session waiting for another at the path of a lock.
+// lockWait is an edge in the wait-for graph: a session is waiting for holder to release the lock at path.
 type lockWait struct {
 	holder int64
 	path   string

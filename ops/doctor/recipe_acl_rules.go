@@ -14,7 +14,8 @@ import (
 
 const closeRecipe hints.Hint = "give its clients an identity and --default-acl, then close it with `zooctl acl set -r {path} ENTRY`"
 
-// openRecipeRule gets its evidence from recipeACLs.
+// openRecipeRule reports world-writable locks, queues and other recipes below a restricted znode. It has no
+// check function, because recipeACLChecker applies it during the tree scan.
 var openRecipeRule = Rule{
 	ID: "open-recipe", Severity: Warning, Looks: "the ACLs of locks, queues and other recipes, and of the znodes above them",
 	when: "a recipe is open to every client below a znode that is not", Source: programmersGuide + ", Access Control using ACLs: a child inherits nothing",
@@ -31,7 +32,8 @@ type recipeACLs struct {
 	reported string // path of the last recipe reported; recipes nested in it are skipped
 }
 
-// recipeZnodes is the path of a recipe, followed by the paths of its fixed child znodes.
+// recipeZnodes lists a recipe's root path, followed by the children that are a fixed part of the recipe's
+// layout.
 type recipeZnodes []string
 
 func (r *recipeACLs) add(ctx context.Context, z *znode) error {
@@ -92,6 +94,8 @@ func (r *recipeACLs) read(ctx context.Context) (map[string]ops.FoundACL, error) 
 	return acls, err
 }
 
+// openBelowRestricted describes the first of znodes that every client can read and modify although an
+// ancestor has a restricted ACL. It returns "" if there is none.
 func openBelowRestricted(znodes recipeZnodes, acls map[string]ops.FoundACL) string {
 	const use = wire.PermAll &^ wire.PermAdmin
 	isOpen := func(path string) bool { return ops.WorldPerms(acls[path].ACL)&use == use }

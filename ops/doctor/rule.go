@@ -20,7 +20,7 @@ import (
 // Severity is the importance of a finding.
 type Severity int
 
-// The severities, in order.
+// Severity levels, from least to most severe.
 const (
 	Info     Severity = iota // good to know
 	Warning                  // causes minor problems now, or will cause problems later
@@ -30,10 +30,10 @@ const (
 // String returns "info", "warning" or "critical".
 func (s Severity) String() string { return [...]string{"info", "warning", "critical"}[s] }
 
-// MarshalText writes a severity as [Severity.String] does.
+// MarshalText returns the result of [Severity.String].
 func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads a severity.
+// UnmarshalText parses "info", "warning" or "critical".
 func (s *Severity) UnmarshalText(text []byte) error {
 	for _, known := range []Severity{Info, Warning, Critical} {
 		if known.String() == string(text) {
@@ -49,9 +49,9 @@ type Rule struct {
 	ID          string
 	Severity    Severity
 	Looks       string // description of the data that the rule inspects
-	when        string // the condition for a finding; %s stands for the limit
+	when        string // describes when the rule fires; %s stands for the limit
 	limit       int64
-	formatLimit func(int64) string // formats limit for when
+	formatLimit func(int64) string // formats limit for use in condition
 	Source      string             // reference or rationale for the threshold
 	Advice      string             // suggested fix
 	hint        hints.Hint         // template for Advice if it suggests a command; takes the finding's path
@@ -66,7 +66,7 @@ type Rule struct {
 	ensemble func(*examination, int64) []evidence
 }
 
-// evidence describes a problem that a rule found. where is a path, a server, a client, or "" for the whole
+// evidence describes a problem that a rule found. subject is a path, a server, a client, or "" for the whole
 // ensemble.
 type evidence struct{ where, what string }
 
@@ -78,7 +78,8 @@ func (r *Rule) Threshold() string {
 	return fmt.Sprintf(r.when, r.formatLimit(r.limit))
 }
 
-// adviceAt returns the suggested fix for a finding, with where filled in if it is a path.
+// adviceFor returns the suggested fix for a finding. If subject is a znode path, it is inserted into the
+// suggested command.
 func (r *Rule) adviceAt(where string) string {
 	switch {
 	case r.hint == "":
@@ -98,7 +99,7 @@ func Rules() []Rule {
 	return rules
 }
 
-// Find returns the rule with an ID, or nil.
+// Find returns the rule with the given ID, or nil if there is none.
 func Find(id string) *Rule {
 	rules := Rules()
 	i := slices.IndexFunc(rules, func(r Rule) bool { return r.ID == id })

@@ -138,8 +138,9 @@ var serverRules = []Rule{
 // slow.
 const minEvents = 1000
 
-// overMetric returns a check that reports servers whose metric name, an average in milliseconds, exceeds the
-// limit. count is the metric that counts the events.
+// averageAboveLimit returns a check function that reports each server whose average duration exceeds the
+// rule's limit. name is the metric that holds the average, in milliseconds. count is the metric that holds
+// the number of events; servers with fewer than minEvents are skipped.
 func overMetric(name, count string) func(*examination, int64) []evidence {
 	return func(s *examination, limit int64) []evidence {
 		var all []evidence
@@ -152,8 +153,9 @@ func overMetric(name, count string) func(*examination, int64) []evidence {
 	}
 }
 
-// troubles returns the verdict's problems of one level. The count of voters in sync is left out if a server's
-// own problem explains it.
+// healthProblems returns the health verdict's problems at the given level. An ensemble-wide Degraded problem,
+// such as "2 of 3 voting servers are in sync", is omitted if a problem with a specific server already
+// explains it.
 func (s *Servers) troubles(level health.Level) []evidence {
 	var all []evidence
 	for _, t := range s.Verdict.Troubles {
@@ -164,7 +166,7 @@ func (s *Servers) troubles(level health.Level) []evidence {
 	return all
 }
 
-// census returns the known state of the members, or nil if the member list is unknown.
+// census returns the record of which ensemble members are up, or nil if the member list is unknown.
 func (s *Servers) census() *quorum.Census {
 	if p := s.picture(); !p.Assumed {
 		return p.Census
@@ -183,7 +185,7 @@ func setOf(ids []int64) quorum.Set {
 // serverValue is a value reported by one server.
 type serverValue struct{ server, text string }
 
-// collectValues returns the non-empty results of a function for each serving server.
+// collectValues calls valueOf for each serving server and returns the non-empty results.
 func (s *Servers) collectValues(valueOf func(*health.Server) string) []serverValue {
 	var all []serverValue
 	for _, x := range s.picture().Servers {
@@ -196,7 +198,8 @@ func (s *Servers) collectValues(valueOf func(*health.Server) string) []serverVal
 	return all
 }
 
-// differing returns evidence if not all values are the same.
+// disagreement returns evidence that lists each server's value for the named setting, or nil if all servers
+// agree.
 func differing(name string, all []serverValue) []evidence {
 	if len(all) == 0 || !slices.ContainsFunc(all, func(v serverValue) bool { return v.text != all[0].text }) {
 		return nil
@@ -227,7 +230,8 @@ func (s *Servers) configDrift() []evidence {
 	}))...)
 }
 
-// digestMismatches compares the checksums of each server with those of the first one that has any.
+// digestMismatches reports servers whose tree digest differs from a reference server's at the same zxid. The
+// reference is the first server, in address order, that reported digests.
 func (s *Servers) digestMismatches() []evidence {
 	var all []evidence
 	var first string
@@ -246,13 +250,14 @@ func (s *Servers) digestMismatches() []evidence {
 	return all
 }
 
-// clockSkews estimates clock offsets: it compares the connection times that servers report for this program's
-// sessions with the local ones.
+// clockSkews reports the two servers whose clocks are furthest apart, if they differ by more than limit
+// milliseconds. It estimates a server's clock offset from doctor's own connection, by comparing the connect
+// time that the server reports with the local time.
 func (s *Servers) clockSkews(limit int64) []evidence {
 	type clock struct {
 		server string
 		ahead  int64 // server clock minus local clock, in milliseconds
-		within int64 // the uncertainty of ahead
+		within int64 // maximum error of ahead: the time taken to open the session
 	}
 	var clocks []clock
 	for _, x := range s.picture().Servers {

@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// Servers is the data collected from the servers.
+// Servers holds the data that [Ask] collected from an ensemble's servers.
 type Servers struct {
 	Sample  *health.Sample
 	Verdict health.Verdict
@@ -81,7 +81,7 @@ func newServers(sample *health.Sample, verdict health.Verdict) *Servers {
 	}
 }
 
-// picture returns the sample with one entry per server.
+// picture returns the analysed sample, in which addresses of the same server are merged.
 func (s *Servers) picture() *health.Picture {
 	if s.cachedPicture == nil {
 		return s.Sample.Picture() // s was not created by Ask

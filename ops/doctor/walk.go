@@ -21,8 +21,8 @@ type znode struct {
 type parentZnode struct {
 	znode
 
-	oldSequentials int   // sequential, persistent znodes that are older than oldAge
-	minCounter     int64 // lowest sequence counter that exceeds all its persistent children's numbers
+	oldSequentials int   // number of persistent sequential children older than leakedSequentialAge
+	minCounter     int64 // one more than the highest sequence number among persistent children
 	queue          lockQueue
 	appManaged     bool // a well-known application cleans up its children
 }
@@ -132,7 +132,7 @@ func (f *parentZnode) add(s *examination, child *znode) {
 		return
 	}
 	if after := sequence.After(name); after > 0 && child.stat.EphemeralOwner == 0 {
-		if !strings.Contains(f.path, "/overseer/") { // the users of Solr choose these names
+		if !strings.Contains(f.path, "/overseer/") { // in Solr's overseer, numeric suffixes are user-chosen request IDs
 			f.minCounter = max(f.minCounter, after)
 		}
 		if !f.appManaged && s.Now.Sub(child.stat.Created()) > oldAge {

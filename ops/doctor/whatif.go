@@ -29,15 +29,15 @@ type Loss struct {
 	Answer   string   `json:"answer"` // whether writes continue: GoesOn, Stops or CannotTell
 	Why      string   `json:"why"`    // the vote count, or why votes could not be counted
 	Lost     []string `json:"lost"`
-	Voters   int      `json:"voters"`            // voters in the ensemble
-	Left     int      `json:"left"`              // remaining voters that are in sync
-	Serves   bool     `json:"serves"`            // a quorum is certain to be left
-	Spare    int      `json:"spare"`             // how many more voters can then be lost, in the worst case
-	Elects   bool     `json:"elects"`            // the leader is lost
-	Moving   int      `json:"moving"`            // clients that have to connect to another server
-	Stay     int      `json:"stay"`              // clients of the other servers
-	Assumed  bool     `json:"assumed,omitempty"` // the servers do not list the members, so Voters counts the named ones
-	Expiring []string `json:"expiring,omitempty"`
+	Voters   int      `json:"voters"`             // voters in the ensemble
+	Left     int      `json:"left"`               // remaining voters that are in sync
+	Serves   bool     `json:"serves"`             // a quorum is certain to be left
+	Spare    int      `json:"spare"`              // how many more voters can then be lost, in the worst case
+	Elects   bool     `json:"elects"`             // the leader is lost
+	Moving   int      `json:"moving"`             // clients that have to connect to another server
+	Stay     int      `json:"stay"`               // clients that stay connected to the remaining servers
+	Assumed  bool     `json:"assumed,omitempty"`  // there is no member list, so Voters counts the queried servers
+	Expiring []string `json:"expiring,omitempty"` // addresses of the clients whose sessions may expire
 
 	// Unknown lists the JSON names of the fields whose values are uncertain. Those fields hold a lower bound,
 	// and are null in JSON.
@@ -76,7 +76,7 @@ func (l *Loss) unknownIf(unknown bool, fields ...string) {
 	}
 }
 
-// ErrNoSuchServer means that a named server, or the size of the ensemble, is unknown.
+// ErrNoSuchServer is returned by [Servers.Lost] if a name matches no server or refers to a load balancer.
 var ErrNoSuchServer = errors.New("no such server")
 
 // Lost predicts the effect of losing the named servers. names is a comma-separated list of addresses, hosts,
@@ -125,6 +125,7 @@ func (s *Servers) voteCountCaveat(p *health.Picture) string {
 	return p.Doubt()
 }
 
+// count fills in the vote counts and the answer from o, the state of the quorum after the loss.
 func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 	l.Voters, l.Left, l.Spare = len(c.Voters), o.Left.Min, o.Spare.Min
 	l.Serves, l.Elects = o.Commits == quorum.Yes, o.Elects == quorum.Yes
@@ -146,8 +147,8 @@ func (l *Loss) count(c *quorum.Census, o quorum.Outcome) {
 	}
 }
 
-// countClients counts the clients that must reconnect and those that stay, and lists those whose sessions may
-// expire.
+// countClients counts the clients that would have to reconnect and the clients that would stay connected. It
+// also lists the clients whose session timeout is too short to be sure of surviving the failover.
 func (l *Loss) countClients(p *health.Picture, v *lostServers) {
 	var longest time.Duration
 	for _, x := range p.Servers {

@@ -106,7 +106,7 @@ var znodeRules = []Rule{
 	openRecipeRule,
 }
 
-// nearBuffer reports whether size bytes is at least part percent of jute.maxbuffer.
+// reachesBufferPercent reports whether size, in bytes, is at least the given percentage of jute.maxbuffer.
 func (s *examination) nearBuffer(size int, part int64) bool {
 	return int64(size)*100 >= int64(s.MaxBuffer)*part
 }
@@ -140,10 +140,12 @@ func nearOverflow(_ *examination, z *znode, limit int64) string {
 	return ""
 }
 
+// counterBehind reports a parent znode whose next sequential child would not sort after its existing
+// children.
 func counterBehind(_ *examination, f *parentZnode, _ int64) string {
 	next := sequence.Next(f.stat)
 	name := ops.Base(f.path)
-	if next >= f.minCounter || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // a queue names these children after its entries
+	if next >= f.minCounter || name == recipelayout.QueueTaken || name == recipelayout.QueueDelayed { // these children reuse the names of queue entries, which another znode numbered
 		return ""
 	}
 	return fmt.Sprintf("the next sequence number is %d, and a child has %d", next, f.minCounter-1)

@@ -13,9 +13,9 @@ import (
 
 // origin records where a target's address came from.
 type origin struct {
-	name       string // the configured address, if this is one of its several IP addresses
+	name       string // the configured host:port, if its host resolves to several IP addresses
 	discovered bool   // the address or its host came from the member list
-	member     int64  // the member that was discovered
+	member     int64  // server ID of the member, if discovered is true
 	guessed    bool   // the member list has no client port, so another server's port was assumed
 }
 

@@ -19,8 +19,8 @@ const (
 var errLoadBalanced = errors.New("the address leads to several servers; --discover asks each of them")
 
 // detectBalancer checks whether the address is a load balancer, by opening more sessions and comparing the
-// server IDs in their session IDs. It probes only if there are fewer addresses than voters, or the last
-// sample was contradictory.
+// server IDs in their session IDs. It starts probing only if there are fewer addresses than voters, or the
+// last sample showed several leaders or epochs. A known balancer is probed again after probeInterval.
 func (t *target) detectBalancer(ctx context.Context, s *Server, r *round) {
 	if s.Members == nil || t.origin.discovered || s.Conf[clickHouseIDKey] != "" || s.Members.isAt(s.ID, t.address, &r.reach) {
 		return

@@ -29,6 +29,8 @@ func newCensus() *quorum.Census {
 	return &quorum.Census{Up: make(quorum.Set), Down: make(quorum.Set), Leaders: make(quorum.Set)}
 }
 
+// countMembers builds the census from the member list, by attributing each reply or failure to a member. A
+// failed address that may belong to any member is counted in Census.Unplaced.
 func (p *Picture) countMembers() {
 	c := newCensus()
 	c.Quorum = p.Members.quorum()
@@ -51,7 +53,7 @@ func (p *Picture) countMembers() {
 		case !placed:
 		case x.OnlyLeads():
 			c.Up[id] = true
-		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id): // peerType=observer takes the vote away
+		case isDown(x), x.Role == Observer && slices.Contains(c.Voters, id): // with peerType=observer, even a listed voter does not vote
 			c.Down[id] = true
 			delete(c.Up, id)
 		case x.Role == Follower:
@@ -79,8 +81,9 @@ func (p *Picture) memberOf(x *Server, seen quorum.Set) *int64 {
 	return nil
 }
 
-// allListed reports whether every member has a client address in the member list, and every serving server
-// was reached at its listed address. If so, a failed address that is not listed does not belong to a member.
+// clientAddressesComplete reports whether the member list gives a client address for every member, and every
+// serving server was reached at its listed address. If so, a failed address that is not listed cannot belong
+// to a member.
 func (p *Picture) allListed() bool {
 	lacksAddress := func(m Member) bool { return quorum.ClientAddress(m.Peer, m.Client, p.reach.secure) == "" }
 	indirect := func(x Server) bool { return !p.isDirect(&x) }

@@ -9,7 +9,9 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// With leaderServes=no, the leader of Apache ZooKeeper answers exactly as a server without a quorum does.
+// With leaderServes=no, an Apache ZooKeeper leader replies exactly like a server without a quorum.
+// errLeaderNotServing marks a server identified as such a leader, and errNoQuorumOrLeader marks a server that
+// could be either.
 var (
 	errOnlyLeads = errors.New("it leads, and takes no clients, as with leaderServes=no")
 	errMayLead   = errtext.New(ops.ErrNoQuorum, "it runs but serves no requests: it has no quorum, or is the leader and has leaderServes=no")

@@ -27,11 +27,12 @@ type Members struct {
 type Member struct {
 	ID       int64
 	Peer     string // host:quorum port:election port
-	Observer bool   // it has no vote
-	Client   string // where clients connect, as configured; or ""
+	Observer bool   // true for a non-voting member
+	Client   string // configured client address, or ""
 }
 
-// ParseMembers reads /zookeeper/config. It returns nil for a standalone server, which has no members.
+// ParseMembers parses the content of /zookeeper/config. It returns nil if the text lists no servers, as on a
+// standalone server.
 func ParseMembers(text string) *Members {
 	lines, hex := serverline.Split(text)
 	if len(lines) == 0 {

@@ -56,8 +56,8 @@ func (m Metrics) put(name, value string) {
 	}
 }
 
-// normalizeNames normalizes metric names. With the Prometheus provider a server reports x_sum and x_count;
-// otherwise sum_x, cnt_x and avg_x.
+// normalizeNames adds the standard names sum_x, cnt_x and avg_x for each summary metric that a server with
+// the Prometheus provider reports as x_sum and x_count.
 func (m Metrics) normalizeNames() {
 	for name, sum := range m {
 		kind, ok := strings.CutSuffix(name, "_sum")

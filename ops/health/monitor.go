@@ -15,9 +15,9 @@ import (
 
 // Config specifies which servers a [Monitor] queries, and how.
 type Config struct {
-	Ensemble    ops.Config // its ConnectTimeout bounds a sample
-	AdminPort   int        // the port of each server's AdminServer; 0 is none
-	MetricsPort int        // the port of each server's Prometheus metrics; 0 is none
+	Ensemble    ops.Config // connection settings; ConnectTimeout limits the duration of a sample
+	AdminPort   int        // port of each server's AdminServer, or 0 to skip it
+	MetricsPort int        // port of each server's Prometheus endpoint, or 0 to skip it
 
 	// Discover also queries the other servers in the member list, using Ensemble's credentials. A sample can
 	// then take twice the ConnectTimeout.
@@ -55,7 +55,7 @@ type round struct {
 
 	named      int  // number of distinct configured addresses
 	hadFailure bool // a server failed in the last sample
-	suspect    bool // the last sample contradicted itself, as if an address led to several servers
+	suspect    bool // the last sample showed several leaders or epochs, as a load balancer can cause
 }
 
 // Sample is the state of all servers at one time.
@@ -66,10 +66,10 @@ type Sample struct {
 	Servers []Server
 
 	reach      reach
-	discovered bool // Config.Discover
+	discovered bool // the sample was taken with Config.Discover
 }
 
-// NewMonitor returns a Monitor. It connects to nothing before the first sample.
+// NewMonitor returns a Monitor for cfg. It does not connect until the first sample is taken.
 func NewMonitor(cfg Config) *Monitor {
 	e := &cfg.Ensemble
 	e.ConnectTimeout = cmp.Or(max(e.ConnectTimeout, 0), ops.DefaultConnectTimeout)

@@ -14,7 +14,7 @@ type Picture struct {
 
 	Members *Members // member list; nil for a standalone server or if it is unavailable
 	Missing []int64  // members that no reply or failure could be attributed to
-	Assumed bool     // there is no member list, so the queried servers are assumed to be all
+	Assumed bool     // there is no member list, so the queried servers are taken as the whole ensemble
 
 	// Census records which members are up, for quorum calculations inside zooctl. It is nil if no server is
 	// serving or the members are unknown.
@@ -169,8 +169,13 @@ func sameProcess(x, y *Server) quorum.Answer {
 	return quorum.No
 }
 
-// dropRedundant removes entries that add no information: a load balancer whose backends all have their own
-// entries, and failed addresses that the user did not specify and that represent no missing server.
+// dropRedundant removes these entries from p.Servers:
+//
+//   - a load balancer whose backends all have their own entries
+//   - a failed IP address of a host name that works at another IP address, if all members are serving
+//   - a failed discovered address, unless the failure shows that its member is down
+//
+// A discovered address whose failure is inconclusive is moved to p.unreached.
 func (p *Picture) dropRedundant() {
 	seen, single := p.servingIDs(), make(quorum.Set)
 	for _, x := range p.Servers {
@@ -230,7 +235,8 @@ func (p *Picture) servingIDs() quorum.Set {
 	return all
 }
 
-// Serving returns the ids of the servers of this ensemble that have opened a session, members or not.
+// Serving returns the sorted IDs of this ensemble's servers that accepted a session, including any that are
+// not in the member list.
 func (p *Picture) Serving() []int64 { return slices.Sorted(maps.Keys(p.servingIDs())) }
 
 // contradictory reports whether the servers show more than one leader or epoch.
@@ -238,7 +244,7 @@ func (p *Picture) contradictory() bool {
 	return len(p.leaders()) > 1 || len(p.epochs()) > 1
 }
 
-// leaders returns the addresses of the servers that lead.
+// leaders returns the addresses of the serving servers that report being the leader.
 func (p *Picture) leaders() []string {
 	var all []string
 	for _, x := range p.serving() {

@@ -16,10 +16,10 @@ type silenceError struct{ error }
 // Is makes every silenceError match ErrSilent.
 func (silenceError) Is(target error) bool { return target == ErrSilent }
 
-// Unwrap returns the reason.
+// Unwrap returns the underlying error.
 func (s silenceError) Unwrap() error { return s.error }
 
-// pendingRequest is a pending request to a server.
+// pendingRequest is a server query that runs in the background. It may outlive the sample that started it.
 type pendingRequest struct {
 	cancel context.CancelFunc
 	answer chan answer // buffered, so that the sender never blocks
@@ -31,7 +31,7 @@ type answer struct {
 	took time.Duration
 }
 
-// ask sends a request, unless one is pending.
+// startQuery starts sampling the server in the background, unless an earlier query is still pending.
 func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	if t.pending != nil {
 		return
@@ -46,7 +46,7 @@ func (t *target) ask(ctx context.Context, detail Detail, r *round) {
 	}()
 }
 
-// awaitAnswer waits for the pending request's result until over is closed. If the server has already timed
+// awaitAnswer waits for the pending request's result until expired is closed. If the server has already timed
 // out, it only polls, so that a hung server does not delay every sample.
 func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server {
 	if t.timeoutErr == nil {
@@ -69,6 +69,8 @@ func (t *target) awaitAnswer(over <-chan struct{}, timeout time.Duration) Server
 	return s
 }
 
+// acceptAnswer completes the pending request. If the request failed after more than timeout, the server is
+// marked as unresponsive.
 func (t *target) acceptAnswer(a answer, timeout time.Duration) Server {
 	t.pending.cancel()
 	t.pending, t.timeoutErr = nil, nil

@@ -22,7 +22,7 @@ const (
 
 // Server is the state that one server has reported.
 type Server struct {
-	Address string    // as configured; with an IP address if the name has several
+	Address string    // configured address, or IP:port if the host name has several IP addresses
 	Time    time.Time // when it reported the metrics
 	Err     error     // why the server is not serving; nil if it is
 
@@ -40,7 +40,7 @@ type Server struct {
 	Members  *Members           // the ensemble as this server knows it, or nil
 	Clients  []ops.Client       // only with Detail.Clients
 	Holdings map[int64]*Holding // by session; only with Detail.Holdings
-	Unseen   []Unseen
+	Unseen   []Unseen           // queries that the server did not answer
 
 	Aliases []string // in a Picture: the other addresses and names of this server
 	Behind  []int64  // backend server IDs if Address is a load balancer; Metrics is then empty
@@ -76,7 +76,8 @@ func (s *Server) Word(ctx context.Context, word string) (string, error) {
 	return ops.FourLetterWord(ctx, s.Address, s.tls, word)
 }
 
-// ids returns the ids of the servers that have opened a session at the address.
+// servingIDs returns the IDs of the servers that accepted a session at s.Address. There are several if the
+// address is a load balancer.
 func (s *Server) ids() []int64 {
 	switch {
 	case s.Err != nil || (s.Session == 0 && s.ID == 0):
@@ -90,7 +91,7 @@ func (s *Server) ids() []int64 {
 // epoch returns the epoch of the server's last zxid, or 0 if it is unknown.
 func (s *Server) epoch() int64 { return s.Zxid >> 32 }
 
-// Unseen is data that a server did not provide.
+// Unseen records a query that a server did not answer, and the reason.
 type Unseen struct {
 	What string // the four-letter word, endpoint or znode that was queried
 	Why  string

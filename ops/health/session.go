@@ -68,13 +68,14 @@ func (t *target) commitNoop(ctx context.Context) error {
 		return nil
 	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 		return errNoCommit
-	case ctx.Err() != nil: // the caller gave up for a cause of its own, which says nothing about the quorum
+	case ctx.Err() != nil: // the caller cancelled the check, so the state of the quorum is unknown
 		return errCutShort
 	}
 	return serverReason(err)
 }
 
-// members reads the list of members, which a reconfiguration can change at any time.
+// readMembers reads the member list. It is called for every sample, because a reconfiguration can happen at
+// any time. If the read fails, it falls back to the list in the conf reply.
 func (t *target) members(ctx context.Context) (*Members, error) {
 	config, _, err := t.conn.EnsembleConfig(ctx)
 	if err != nil && t.cached.members != nil {

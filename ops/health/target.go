@@ -28,12 +28,12 @@ type target struct {
 
 // sessionData is the data that is read once per session, because it seldom changes.
 type sessionData struct {
-	opened  time.Duration
+	opened  time.Duration     // time taken to open the session
 	conf    map[string]string // expensive to fetch, since the server walks its data files
-	members *Members          // from conf
+	members *Members          // member list from the conf reply, or nil
 	unseen  []Unseen
 
-	probed time.Time // when findBackends last updated behind
+	probed time.Time // when backendIDs was last refreshed
 	behind []int64
 }
 
@@ -47,6 +47,7 @@ type answers struct {
 	Server
 }
 
+// sample runs the session test and the four-letter words concurrently, and merges their results.
 func (t *target) sample(ctx context.Context, detail Detail, r *round) Server {
 	a := &answers{Server: t.emptyServer()}
 	ctx, stop := context.WithCancel(ctx)
@@ -113,7 +114,8 @@ func appendUnseen(all []Unseen, what string, err error) []Unseen {
 	return append(all, Unseen{what, err.Error()})
 }
 
-// read parses a reply, even if err has truncated it.
+// mergeReply parses text into a.Server with the read function. err is the error from fetching text. A partial
+// reply is still parsed, but err takes precedence over a parse error.
 func (a *answers) read(text string, err error, read func(*Server, string) error) error {
 	if text == "" && err != nil {
 		return err
@@ -135,7 +137,7 @@ func (t *target) fourLetterWord(ctx context.Context, word string) (string, error
 	return ops.FourLetterWord(ctx, t.address, t.tls, word)
 }
 
-// readSrvr reads srvr, which servers always allow.
+// readSrvr sends srvr, the four-letter word that servers always allow, and records the reply.
 func (t *target) readSrvr(ctx context.Context, a *answers) error {
 	text, err := t.fourLetterWord(ctx, "srvr")
 	err = a.read(text, err, readSrvr)
@@ -192,7 +194,7 @@ func (t *target) readConf(ctx context.Context) error {
 	return err
 }
 
-// readClients asks for the connections of the server.
+// readClients fetches the server's list of client connections.
 func (t *target) readClients(ctx context.Context, a *answers) {
 	all, err := ops.AskClients(ctx, t.address, t.tls, t.cfg.AdminPort)
 	a.addUnseen(appendUnseen(nil, "cons", err)...)

@@ -11,14 +11,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// Level is the severity of a problem. Of the first three, higher is worse.
+// Level is an ensemble's health, or the severity of a problem. Healthy, Degraded and Down are ordered from
+// best to worst. Unknown is outside that order.
 type Level int
 
 // The levels. Their values are the exit codes of a Nagios plugin.
 const (
 	Healthy  Level = iota
 	Degraded       // the ensemble is serving, but has a problem
-	Down           // clients cannot rely on it
+	Down           // clients cannot rely on the ensemble
 	Unknown        // no problem was found, but there is too little data to be sure
 )
 
@@ -28,11 +29,11 @@ func (l Level) String() string { return [...]string{"healthy", "degraded", "down
 // Trouble is a problem that contributes to a [Verdict].
 type Trouble struct {
 	Level  Level
-	Server string // its address, or "" for the whole ensemble
+	Server string // address of the affected server, or "" for the whole ensemble
 	What   string
 }
 
-// Verdict is the state of an ensemble.
+// Verdict is the result of a health check: the overall level and the problems that caused it.
 type Verdict struct {
 	Level    Level     // level of the worst problem
 	Troubles []Trouble // the worst first
@@ -80,6 +81,7 @@ func (p *Picture) lacksQuorum() bool {
 	return slices.ContainsFunc(p.Servers, func(x Server) bool { return errors.Is(x.Err, ops.ErrNoQuorum) })
 }
 
+// outageTroubles reports a Down problem, with its likely cause, if no server is serving.
 func (p *Picture) outageTroubles() []Trouble {
 	switch {
 	case len(p.serving()) > 0:
@@ -149,6 +151,7 @@ func (p *Picture) splitTroubles(earlier *Sample) []Trouble {
 	return all
 }
 
+// serverTroubles reports a Degraded problem for each server that has failed or has an unexpected role.
 func (p *Picture) serverTroubles() []Trouble {
 	var all []Trouble
 	for _, x := range p.Servers {

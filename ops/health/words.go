@@ -26,7 +26,7 @@ var srvrNames = map[string]string{
 // clickHousePrefix marks Server.Version as a ClickHouse Keeper version.
 const clickHousePrefix = "Keeper "
 
-// readSrvr reads the answer to srvr into s.
+// parseSrvrReply parses the reply to the four-letter word srvr into s.
 func readSrvr(s *Server, text string) error {
 	a := serverline.ParseSrvr(text)
 	s.Version = cmp.Or(shortVersion(a.Version), s.Version)
@@ -66,7 +66,7 @@ func shortVersion(version string) string {
 	return version
 }
 
-// readMntr reads the answer to mntr into s.
+// parseMntrReply parses the reply to the four-letter word mntr into s.
 func readMntr(s *Server, text string) error {
 	before := len(s.Metrics)
 	for line := range strings.Lines(wholeLines(text)) {

@@ -13,10 +13,10 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// fixture holds the znodes and sessions of a run.
+// fixture holds the temporary znodes and the sessions of a benchmark run.
 type fixture struct {
-	owner      *ops.Conn   // makes and deletes dir
-	conns      []*ops.Conn // send the requests, and own the ephemeral znodes under dir
+	owner      *ops.Conn   // creates and deletes parentPath
+	conns      []*ops.Conn // send the requests, and own the ephemeral znodes under parentPath
 	dir        string
 	znodes     []string
 	values     [][]byte
@@ -73,7 +73,7 @@ func (f *fixture) fill(ctx context.Context) error {
 	return f.each(func(_ int, conn *ops.Conn) error { return conn.Sync(ctx, f.dir) })
 }
 
-// each calls do for all connections at the same time.
+// forEachConn calls fn concurrently for every connection and joins the errors.
 func (f *fixture) each(do func(int, *ops.Conn) error) error {
 	errs := make([]error, len(f.conns))
 	var wg sync.WaitGroup
@@ -97,18 +97,18 @@ func (f *fixture) create(ctx context.Context, conn *ops.Conn, from, to int) erro
 	return nil
 }
 
-// randomPath returns one of the znodes.
+// randomPath returns the path of a randomly chosen test znode.
 func (f *fixture) randomPath(r *rand.Rand) string { return f.znodes[r.IntN(len(f.znodes))] }
 
-// value returns one of the values.
+// randomValue returns a randomly chosen payload. There is one payload for each size in the plan.
 func (f *fixture) value(r *rand.Rand) []byte { return f.values[r.IntN(len(f.values))] }
 
 // cleanupTimeout limits fixture.remove. The servers delete any leftovers: ephemeral znodes when their
 // sessions expire, and then the container.
 const cleanupTimeout = 15 * time.Second
 
-// remove closes the sessions, which deletes their ephemeral znodes, and then deletes dir. It runs even if ctx
-// is cancelled.
+// remove closes the sessions, which deletes their ephemeral znodes, and then deletes the parent znode. It
+// runs even if ctx is cancelled.
 func (f *fixture) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()

@@ -29,7 +29,7 @@ const (
 	Delete Op = "delete"
 )
 
-// Ops lists all kinds, in the order of results.
+// Ops lists all request types, in the order in which they appear in a [Result].
 var Ops = []Op{Get, Set, Exists, List, Create, Delete}
 
 // Share is the relative frequency of one request type.
@@ -100,11 +100,11 @@ type Plan struct {
 	Duration    time.Duration `json:"duration"`    // nanoseconds
 }
 
-// ErrPlan means that a load is invalid or would harm the servers.
+// ErrPlan indicates that a [Plan] is invalid or would harm the servers.
 var ErrPlan = errors.New("invalid load plan")
 
-// The servers close a session in one transaction that names all of its ephemeral znodes, and no
-// transaction may be longer than jute.maxbuffer, usually 1 MB.
+// Limits on a Plan. Ephemeral znodes are limited per connection because closing a session is a single
+// transaction that lists all of them, and a transaction cannot exceed jute.maxbuffer, usually 1 MB.
 const (
 	maxOwned = 5000      // ephemeral znodes per connection
 	maxData  = 256 << 20 // bytes of all values: the servers keep them in memory

@@ -83,19 +83,20 @@ type Requests struct {
 	Op       Op       `json:"op"`
 	Answered int64    `json:"answered"`
 	Failed   int64    `json:"failed"`
-	Unsent   int64    `json:"unsent"` // planned, but the servers were too slow for the rate
-	Why      string   `json:"why,omitempty"`
-	Rate     float64  `json:"rate"` // answered per second
+	Unsent   int64    `json:"unsent"`        // scheduled but never sent, because the servers could not keep up
+	Why      string   `json:"why,omitempty"` // error message of the first failed request
+	Rate     float64  `json:"rate"`          // successful requests per second
 	Mean     float64  `json:"meanMs"`
 	P50      float64  `json:"p50Ms"`
 	P90      float64  `json:"p90Ms"`
 	P99      float64  `json:"p99Ms"`
 	P999     float64  `json:"p999Ms"`
 	Max      float64  `json:"maxMs"`
-	Spread   []Bucket `json:"histogram"`
+	Spread   []Bucket `json:"histogram"` // latency histogram
 }
 
-// Bucket counts the requests that took no longer than UpTo, and longer than the bucket before.
+// Bucket is a latency histogram bucket. It counts the requests slower than the previous bucket's UpTo and no
+// slower than its own.
 type Bucket struct {
 	UpTo  float64 `json:"upToMs"`
 	Count int64   `json:"count"`

@@ -38,7 +38,7 @@ type run struct {
 	record  *recorder
 
 	began, end      time.Time
-	claimedRequests atomic.Int64 // planned requests that workers have taken
+	claimedRequests atomic.Int64 // number of scheduled requests claimed by workers so far
 }
 
 func (r *run) measure(ctx context.Context) (*Result, error) {
@@ -96,7 +96,8 @@ func (r *run) missed(planned time.Time) bool {
 	return r.plan.Rate > 0 && planned.Before(r.end) && !time.Now().Before(r.end)
 }
 
-// work sends one request after another. It fails if the session is lost.
+// work sends requests one at a time until the run is over. It returns an error only if the session has
+// expired or was closed.
 func (w *worker) work(ctx context.Context) error {
 	a := newAlarm(ctx)
 	defer a.close()

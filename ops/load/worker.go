@@ -8,12 +8,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// worker has one request under way at a time.
+// worker sends benchmark requests on one connection, with one request in flight at a time.
 type worker struct {
 	run         *run
 	conn        *ops.Conn
 	random      *rand.Rand
-	totalWeight int // the sum of the weights
+	totalWeight int // sum of the weights in the plan's Mix
 
 	name        string // name prefix of the znodes that the worker creates
 	count       int
@@ -28,7 +28,8 @@ func newWorker(r *run, conn *ops.Conn, number int) *worker {
 	return w
 }
 
-// pick chooses the next request by the weights of the mix.
+// pickOp chooses the next request type at random, weighted by the plan's Mix. It returns Delete instead of
+// Create if the worker has not yet deleted its last znode.
 func (w *worker) pick() Op {
 	n := w.random.IntN(w.totalWeight)
 	for _, s := range w.run.plan.Mix {

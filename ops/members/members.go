@@ -35,14 +35,15 @@ type Change struct {
 	// OnMessage, if set, gets warnings for the user.
 	OnMessage func(line string)
 
-	lines    []string // the joining servers, as given
+	lines    []string // configuration lines passed to Add or Replace
 	joining  []health.Member
 	leaving  []int64
 	replaces bool   // lines are the whole configuration
 	version  *int64 // required configuration version, or nil
 }
 
-// Add adds a server such as "server.4=zk4:2888:3888;2181", or replaces the member with its id.
+// Add adds a server, given as a line such as "server.4=zk4:2888:3888;2181". An existing member with the same
+// ID is replaced.
 func (c *Change) Add(line string) error {
 	m := health.ParseMembers(line)
 	several := strings.ContainsAny(strings.TrimSpace(line), ",\n")
@@ -50,12 +51,12 @@ func (c *Change) Add(line string) error {
 		return errtext.New(ops.ErrBadArguments, "%s is not a server: want server.ID=HOST:PORT:ELECTION-PORT;CLIENT-PORT", line)
 	}
 	c.lines = append(c.lines, line)
-	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // the servers take the last line for an id
+	c.joining = slices.DeleteFunc(c.joining, withID(m.Servers[0].ID)) // if an ID is repeated, ZooKeeper uses the last line
 	c.joining = append(c.joining, m.Servers[0])
 	return nil
 }
 
-// Remove removes the member with an id.
+// Remove removes the member with the given server ID.
 func (c *Change) Remove(id int64) { c.leaving = append(c.leaving, id) }
 
 // Replace sets the complete new configuration, discarding earlier calls to Add and Remove. If lines include
@@ -78,9 +79,9 @@ func (c *Change) Replace(lines []string) error {
 // RequireVersion makes Apply fail with [ops.ErrBadVersion] unless the configuration has the given version.
 func (c *Change) RequireVersion(version int64) { c.version = &version }
 
-// Apply checks the change, makes it and returns the new members. conn must have no chroot. If another
-// client changes the members after the check, Apply fails with [ops.ErrBadVersion]. After a lost
-// connection it takes up to a minute to find out whether the change was made.
+// Apply validates and applies the change, and returns the new member list. conn must have no chroot. If
+// another client changes the membership after validation, Apply fails with [ops.ErrBadVersion]. If the
+// connection is lost, Apply spends up to a minute finding out whether the change was applied.
 func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, error) {
 	now, err := c.read(ctx, conn)
 	if err != nil {
@@ -107,7 +108,7 @@ func (c *Change) Apply(ctx context.Context, conn *ops.Conn) (*health.Members, er
 	}
 	if c.Monitor != nil && !quorum.ParseGroups(strings.Join(c.lines, "\n")).Weighted() {
 		picture := c.Monitor.Sample(ctx, health.Detail{}).Picture()
-		if ctx.Err() != nil { // the servers that had no time to answer may well be serving
+		if ctx.Err() != nil { // do not count servers as down because their queries were cancelled
 			return nil, context.Cause(ctx)
 		}
 		if err := c.checkMajority(now, picture); err != nil {

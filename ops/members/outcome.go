@@ -20,8 +20,8 @@ import (
 // outcomeTimeout bounds the wait for a change that is under way when the connection is lost.
 const outcomeTimeout = time.Minute
 
-// outcome determines whether the change was applied after its reply was lost, and returns the new members if
-// so. If it cannot find out, it returns its argument unknown.
+// resolveOutcome determines whether the change was applied after its reply was lost, and returns the new
+// members if so. If the outcome remains unknown, it returns unknownErr.
 func (c *Change) outcome(ctx context.Context, conn *ops.Conn, oldVersion int64, unknown error) (*health.Members, error) {
 	ctx, cancel := context.WithTimeout(ctx, outcomeTimeout)
 	defer cancel()
@@ -47,8 +47,9 @@ func (c *Change) outcome(ctx context.Context, conn *ops.Conn, oldVersion int64, 
 	return nil, &ops.Error{Op: "reconfig", Err: errtext.New(ops.ErrConnLost, "the connection was lost, and the members are unchanged")}
 }
 
-// readWhenIdle returns the members as soon as no reconfiguration is in progress. If it cannot read them, it returns
-// nil, and whether the session has ended.
+// readWhenIdle waits until no reconfiguration is in progress, and then returns the member list. It calls
+// onWait before each pause. On failure it returns nil, and sessionEnded reports whether conn's session is no
+// longer usable.
 func (c *Change) readWhenIdle(ctx context.Context, conn *ops.Conn, onWait func()) (now *health.Members, sessionEnded bool) {
 	for conn.Err() == nil {
 		err := probe(ctx, conn)
@@ -76,7 +77,7 @@ func probe(ctx context.Context, conn *ops.Conn) error {
 	return err
 }
 
-// isApplied reports whether the members include the change.
+// isApplied reports whether the given member list already reflects the change.
 func (c *Change) isApplied(now *health.Members) bool {
 	if c.replaces && health.ParseMembers(strings.Join(c.lines, "\n")).String() != now.String() { // compares groups and weights too
 		return false

@@ -114,10 +114,10 @@ type Connection struct {
 	Servers                        string // HOST:PORT,…[/chroot]
 	SessionTimeout, ConnectTimeout time.Duration
 	MaxBuffer                      int  // jute.maxbuffer
-	SetACL                         bool // only their creator may change new znodes
+	SetACL                         bool // zookeeper.set.acl: new znodes are writable only by their creator
 }
 
-// Connection returns the settings of the connection. Those that are not set are zero.
+// Connection returns the client's connection settings. Unset fields have their zero value.
 func (c *Client) Connection() (Connection, error) {
 	conn := Connection{Servers: strings.Join(strings.Fields(c.byName["connect"].Value), "")}
 	session, err := c.number("session.timeout.ms")

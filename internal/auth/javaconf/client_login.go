@@ -77,7 +77,7 @@ func (c *Client) section() (string, *section, error) {
 		missing.Reason += "; " + prefix + "sasl.clientconfig names the section"
 		return "", nil, missing
 	}
-	// Kafka's tools often get a file that has only sections for Kafka.
+	// Only warn, because Kafka's tools are often given a JAAS file that has no section for ZooKeeper.
 	c.Warnings = append(c.Warnings, missing.Error()+", so the client does not log in, as in Java")
 	return "", nil, nil
 }

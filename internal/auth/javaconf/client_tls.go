@@ -25,7 +25,8 @@ type Store struct {
 // Secure reports whether the settings turn TLS on.
 func (c *Client) Secure() (bool, error) { return c.boolean("client.secure", false) }
 
-// UnusedTLS returns an error if the settings configure TLS, but turn it neither on nor off.
+// UnusedTLS returns an error if TLS options are set but zookeeper.client.secure is not, in which case Java
+// ignores the options.
 func (c *Client) UnusedTLS() error {
 	if _, decided := c.byName["client.secure"]; decided {
 		return nil
@@ -95,7 +96,7 @@ func (c *Client) store(group string) (Store, error) {
 	return c.storeOf(group+"location", group+"type", group+"password", group+"passwordPath")
 }
 
-// storeOf returns the store that the settings with these names describe.
+// storeFromKeys builds a Store. The arguments are the names of the settings that hold its fields.
 func (c *Client) storeOf(file, kind, password, passwordFile string) (Store, error) {
 	if c.byName[file].Value == "" {
 		return Store{}, nil

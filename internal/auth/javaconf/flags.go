@@ -66,7 +66,7 @@ func flagFileOf(word string) (file string, named bool) {
 	return strings.CutPrefix(word, "-XX:VMOptionsFile=")
 }
 
-// addFlagFile adds a file of flags, as in 'java @FILE'.
+// addFlagFile adds the flags in a JVM argument file, as used by 'java @FILE'.
 func (l *Loader) addFlagFile(file, text string) error {
 	line := 0
 	for natural := range strings.Lines(text) {
@@ -107,8 +107,8 @@ func (l *Loader) addFlag(word string, s Setting) error {
 	return nil
 }
 
-// quotedWords splits text at blanks outside quotes. In a file, # begins a comment, and a backslash within quotes
-// is an escape.
+// splitQuotedWords splits text at whitespace outside quotes. If isFile is true, the rules for JVM argument
+// files also apply: # begins a comment, and a backslash within quotes is an escape.
 func quotedWords(text string, isFile bool) ([]string, error) {
 	var words []string
 	var b strings.Builder

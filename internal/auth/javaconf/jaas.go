@@ -75,7 +75,7 @@ func (s *jaasScanner) modules() ([]module, error) {
 	}
 }
 
-// options reads NAME=VALUE up to the semicolon.
+// parseOptions parses a login module's NAME=VALUE options, up to and including the semicolon.
 func (s *jaasScanner) options() ([]Property, error) {
 	var all []Property
 	for {
@@ -103,7 +103,7 @@ func (s *jaasScanner) options() ([]Property, error) {
 	}
 }
 
-// findSection returns the section with a name, or nil.
+// findSection returns the named section, or nil if there is none. A duplicate section is an error.
 func findSection(all []section, name string) (*section, error) {
 	var found *section
 	for i := range all {

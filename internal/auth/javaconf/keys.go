@@ -10,7 +10,7 @@ const prefix = "zookeeper."
 
 const keyJAAS = "java.security.auth.login.config"
 
-// tlsKeys are the keys that clients and servers share, without the prefix.
+// tlsKeys returns the TLS property keys used by both clients and servers, without the "zookeeper." prefix.
 func tlsKeys() []string {
 	return []string{
 		"ssl.keyStore.location", "ssl.keyStore.password", "ssl.keyStore.passwordPath", "ssl.keyStore.type",
@@ -20,12 +20,12 @@ func tlsKeys() []string {
 	}
 }
 
-// clientKeys are the other keys with an effect on a client, without the prefix.
+// clientKeys returns the keys other than tlsKeys that affect a client, without the "zookeeper." prefix.
 func clientKeys() []string {
 	return []string{
 		"client.secure", "ssl.endpoint.identification.algorithm", "fips-mode",
 		"sasl.client", "sasl.clientconfig", "sasl.client.username", "sasl.client.canonicalize.hostname", "server.principal", "server.realm",
-		"connect", "session.timeout.ms", "connection.timeout.ms", "set.acl", // Kafka's
+		"connect", "session.timeout.ms", "connection.timeout.ms", "set.acl", // specific to Kafka
 	}
 }
 
@@ -41,7 +41,7 @@ func ignoredKeys() []string {
 	}
 }
 
-// jvmKeys are the system properties of Java with an effect on a client.
+// jvmKeys returns the Java system properties outside the "zookeeper." namespace that affect a client.
 func jvmKeys() []string {
 	return []string{
 		keyJAAS, "java.security.krb5.conf", "java.security.krb5.realm", "java.security.krb5.kdc", "sun.security.krb5.principal",
@@ -87,8 +87,9 @@ func IsSecurityKey(key string) bool {
 	return group == "ssl" || group == "sasl" || group == "tls"
 }
 
-// clientName returns the name under which a client looks a setting up: ZooKeeper's spelling without the prefix,
-// or the key of a system property of Java. It returns "" for other settings.
+// clientKey returns the key under which [Client] stores the setting. A ZooKeeper key is converted to its
+// canonical spelling without the prefix, and a key in jvmKeys is unchanged. The result is "" if the setting
+// does not affect clients.
 func (s Setting) clientName() string {
 	if slices.Contains(jvmKeys(), s.Key) {
 		return s.Key

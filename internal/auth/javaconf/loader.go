@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// MaxFile is the size limit of a file, in bytes.
+// MaxFile is the maximum size of a configuration file, in bytes.
 const MaxFile = 1 << 20
 
-// Setting is a property with its origin.
+// Setting is a property together with the place where it was defined.
 type Setting struct {
 	Property
 	File string // file name, or the environment variable that contains the flag
-	Flag bool   // it is a -D flag, which may also be meant for a server or a library
+	Flag bool   // set by a -D flag, so it may be meant for a server or another library
 }
 
 // errorf returns an error that includes the setting's key, file and line.
@@ -25,7 +25,8 @@ func (s Setting) errorf(format string, args ...any) *Error {
 	return &Error{File: s.File, Line: s.Line, Reason: fmt.Sprintf("%.100s: ", key) + fmt.Sprintf(format, args...)}
 }
 
-// Loader collects settings. A later setting replaces an earlier one.
+// Loader collects Java settings from files and environment variables. A later setting overrides an earlier
+// setting with the same key.
 type Loader struct {
 	Getenv func(name string) string
 	// Read returns the text of a file as UTF-8.
@@ -40,8 +41,8 @@ type jaasFile struct {
 	sections []section
 }
 
-// readFile reads a text file and converts its line endings to \n. by is the setting that refers to the file,
-// if any, for error messages.
+// readFile reads a text file and converts its line endings to \n. referrer is the setting that refers to the
+// file, if any, for error messages.
 func (l *Loader) readFile(file string, by Setting) (string, error) {
 	text, err := l.Read(file)
 	if err != nil {

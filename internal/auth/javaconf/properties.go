@@ -67,7 +67,7 @@ func (s *scanner) next() bool {
 			continue
 		}
 		b.WriteString(natural)
-		if b.Len() == 0 { // only a backslash
+		if b.Len() == 0 { // the logical line contained only a continuation backslash
 			joined = false
 			continue
 		}
@@ -77,7 +77,7 @@ func (s *scanner) next() bool {
 	return s.logical != ""
 }
 
-// physicalLine takes one physical line. Lines end in \n, \r or \r\n.
+// physicalLine consumes and returns the next physical line, without its \n, \r or \r\n terminator.
 func (s *scanner) physicalLine() string {
 	s.line++
 	i := strings.IndexAny(s.rest, "\r\n")
@@ -104,7 +104,7 @@ func cutContinuation(line string) (string, bool) {
 	return line[:len(line)-1], true
 }
 
-// cutKey splits a logical line into key and value, both with their escapes.
+// cutKey splits a logical line into key and value, without decoding escape sequences.
 func cutKey(line string) (key, value string) {
 	end := len(line)
 	for i := 0; i < len(line); i++ {

@@ -45,7 +45,7 @@ type script struct {
 	variables       map[string]variable
 }
 
-// addScript adds the flags that a script gives to clients.
+// addScript adds the client JVM flags that a shell script assigns to variables such as CLIENT_JVMFLAGS.
 func (l *Loader) addScript(file, text string) error {
 	s := script{text: text, line: 1, expansionBudget: MaxFile, getenv: l.Getenv, variables: map[string]variable{
 		"ZOOCFGDIR": {value: filepath.Dir(file)}, // Apache's scripts read java.env from this directory
@@ -71,7 +71,8 @@ func needsShell(line int, why error) error {
 	return errorAt(line, "%v; let a shell read the script, and give its flags: <(. FILE; echo $KAFKA_OPTS $CLIENT_JVMFLAGS $JVMFLAGS)", why)
 }
 
-// statement reads up to the end of a line or a semicolon.
+// parseStatement records the variable assignments up to the next newline or semicolon. Any command other than
+// export is an error.
 func (s *script) statement() error {
 	exports := false
 	last := ""
@@ -101,7 +102,7 @@ func (s *script) statement() error {
 		default:
 			return errors.New("not a variable assignment")
 		}
-		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // bounds the copying of a growing value
+		if s.expansionBudget -= len(s.variables[last].value) / 16; s.expansionBudget < 0 { // charge for copying, since repeated appends take quadratic time
 			return errTooLarge
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// TLSVersion returns the version with a name such as TLSv1.3 or 1.3.
+// TLSVersion converts a name such as "TLSv1.3" or "1.3" to a crypto/tls version constant.
 func TLSVersion(name string) (version uint16, known bool) {
 	version, known = map[string]uint16{
 		"1": tls.VersionTLS10, "1.1": tls.VersionTLS11, "1.2": tls.VersionTLS12, "1.3": tls.VersionTLS13,
@@ -34,7 +34,7 @@ func ClientTLSVersions(list string) ([]uint16, error) {
 	return versions, nil
 }
 
-// Cipher returns the cipher suite with an IANA name.
+// Cipher returns the crypto/tls ID of the cipher suite with the given IANA name.
 func Cipher(name string) (id uint16, known bool) {
 	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
 		if suite.Name == name {

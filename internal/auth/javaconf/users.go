@@ -44,8 +44,8 @@ func Users(text, name string, system map[string]string) (map[string]string, erro
 	return users, nil
 }
 
-// JAASFile returns the file that a value of java.security.auth.login.config names. The value may be a file: URL,
-// and begin with "=", which tells Java to read no other file.
+// JAASFile returns the file path in a java.security.auth.login.config value. The value may be a path or a
+// file: URL. A leading "=", which makes Java ignore other JAAS files, is removed.
 func JAASFile(value string) (string, error) {
 	value = strings.TrimPrefix(value, "=")
 	if value == "" {

@@ -71,7 +71,8 @@ func (a *account) load() accountState {
 	return a.state
 }
 
-// discard makes the next request log in again, because the KDC no longer accepts a ticket.
+// discard forces a new login after the KDC has rejected tgt. It does nothing if tgt has already been
+// replaced.
 func (a *account) discard(tgt credential) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -28,7 +28,8 @@ type cache struct {
 	credentials []credential
 }
 
-// collection holds a user's caches, one for each principal.
+// cacheCollection is a Kerberos cache collection (DIR, KEYRING or KCM): a user's ticket caches, one per
+// principal.
 type collection interface {
 	// primary returns the name of the cache that kinit or kswitch has chosen.
 	primary() (string, error)

@@ -28,7 +28,7 @@ func readCache(file string) (*cache, error) {
 	return c, nil
 }
 
-// cacheDir is a collection of type DIR.
+// cacheDir is a cache collection of type DIR: a directory with one file per ticket cache.
 type cacheDir string
 
 func (dir cacheDir) primary() (string, error) {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// parseCache reads MIT's file format in its versions 3 and 4.
+// parseCache parses an MIT credential cache file of version 3 or 4. It reports whether the data is valid.
 func parseCache(data []byte) (*cache, bool) {
 	r := cacheReader{rest: data}
 	switch r.version = r.uint16(); r.version {
@@ -23,7 +23,8 @@ func parseCache(data []byte) (*cache, bool) {
 	return c, !r.truncated
 }
 
-// cacheReader reads the fields of a cache. After the end of the data, all fields are zero.
+// cacheReader decodes the fields of a ticket cache. Reading past the end of the data sets truncated and
+// yields zeros.
 type cacheReader struct {
 	rest      []byte
 	version   uint16
@@ -60,7 +61,7 @@ func (r *cacheReader) credential() (c credential) {
 	c.Service = r.principal()
 	c.Key.KeyType = int32(r.uint16())
 	if r.version == 0x503 {
-		r.uint16() // the type again
+		r.uint16() // version 3 stores the key type twice
 	}
 	c.Key.KeyValue = r.readCountedBytes()
 	r.readBytes(4 + 4) // authtime, starttime
@@ -80,7 +81,8 @@ func (r *cacheReader) skipList() {
 	}
 }
 
-// parseRecords reads a cache that is stored in pieces, each in version 4 of the file format.
+// parseRecords parses a KCM or KEYRING cache, which stores the client principal and each credential as
+// separate records. The records use version 4 of the file format.
 func parseRecords(client []byte, credentials [][]byte) (*cache, bool) {
 	r := cacheReader{rest: client, version: 0x504}
 	c := &cache{client: r.principal()}

@@ -12,10 +12,10 @@ import (
 	"syscall"
 )
 
-// kcmSocket is where SSSD and Heimdal listen.
+// kcmSocket is the default socket of the Kerberos Credential Manager (KCM) daemon in SSSD and Heimdal.
 const kcmSocket = "/var/run/.heim_org.h5l.kcm-socket"
 
-// kcmOperation is a request to a KCM daemon.
+// kcmOperation is an opcode of the KCM protocol.
 type kcmOperation uint16
 
 const (
@@ -27,7 +27,7 @@ const (
 	kcmGetDefaultCache kcmOperation = 20
 )
 
-// kcmIDBytes is the length of the ids in lists.
+// kcmIDBytes is the length of each cache or credential ID in the reply to a list operation.
 const kcmIDBytes = 16
 
 // kcmError is an error code from the KCM daemon. The code for a missing cache differs between
@@ -38,10 +38,10 @@ func (code kcmError) Error() string {
 	return fmt.Sprint("the daemon answers with error ", int32(code))
 }
 
-// kcm is a connection to a KCM daemon, which keeps a collection for each user.
+// kcm is a connection to a KCM daemon. It implements cacheCollection for the current user's ticket caches.
 type kcm struct {
 	conn      io.ReadWriter
-	bytesLeft int64 // bytes that the daemon may still send
+	bytesLeft int64 // remaining limit on the total size of replies
 }
 
 func loadKCM(ctx context.Context, socket, name string, client principal) (*cache, error) {

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The names that MIT gives to keys in the kernel.
+// Names of the special keys that MIT Kerberos stores in the kernel keyring.
 const (
 	primaryKey   = "krb_ccache:primary"
 	principalKey = "__krb5_princ__"
@@ -58,7 +58,8 @@ func loadKeyring(name string, client principal) (*cache, error) {
 	return chooseCache(all, one, client)
 }
 
-// keyringAnchor returns the keyring that has a collection, and the collection's name in it.
+// keyringAnchor resolves the ANCHOR part of a KEYRING cache name. It returns the ID of the kernel keyring
+// that contains the cache collection, and the collection's name in that keyring.
 func keyringAnchor(anchor, group string) (id int, name string, err error) {
 	switch anchor {
 	case "session", "legacy":

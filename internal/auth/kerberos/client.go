@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Settings describe a login. ops.Kerberos has the same fields, and explains them.
+// Settings configures a Kerberos login. See ops.Kerberos, which has the same fields, for their documentation.
 type Settings struct {
 	Keytab       string
 	CacheFirst   bool
@@ -24,7 +24,8 @@ type Settings struct {
 // Client obtains and caches one principal's service tickets for the servers of an ensemble. It is safe for
 // concurrent use.
 type Client struct {
-	// LastKeytab and Warn are optional. Set them before the first use.
+	// LastKeytab and Warn are optional, and must be set before the Client is first used. LastKeytab supplies
+	// fallback keys if the keytab becomes unusable, and Warn is called with a message when that happens.
 	LastKeytab *LastKeytab
 	Warn       func(string)
 
@@ -33,10 +34,10 @@ type Client struct {
 
 	mu      sync.Mutex
 	self    principal          // fixed by the first ticket, so a later kinit cannot change the session's identity
-	tickets map[Server]*ticket // IP is "" if the ticket serves all addresses of the host
+	tickets map[Server]*ticket // the key's IP is "" if the ticket is valid for all of the host's addresses
 }
 
-// ticket is a credential for a server.
+// ticket is a service ticket for a ZooKeeper server, with its renewal state.
 type ticket struct {
 	credential
 	RenewAt time.Time
@@ -139,4 +140,5 @@ func (c *Client) fetchFrom(ctx context.Context, k kdcs, server Server) (ticket, 
 	return got, nil
 }
 
+// halfway returns the time halfway between now and end, at which a ticket should be renewed.
 func halfway(end time.Time) time.Time { return time.Now().Add(time.Until(end) / 2) }

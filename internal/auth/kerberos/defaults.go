@@ -10,7 +10,7 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/iana/etypeID"
 )
 
-// setting returns a value of [libdefaults], or "".
+// setting returns the named setting from the [libdefaults] section of krb5.conf, or "".
 func (p profile) setting(name string) string { return p.firstWord("libdefaults", name) }
 
 // flag returns a boolean setting from [libdefaults]. set is false if the setting is missing or not a boolean.
@@ -24,7 +24,7 @@ func (p profile) flag(name string) (value, set bool) {
 	return false, false
 }
 
-// isOff reports whether a boolean that is true by default is turned off.
+// isOff reports whether a boolean setting in [libdefaults] is explicitly set to false.
 func (p profile) isOff(name string) bool {
 	value, set := p.flag(name)
 	return set && !value
@@ -36,11 +36,12 @@ func (p profile) clockSkew() time.Duration {
 	if _, err := strconv.Atoi(text); err == nil {
 		text += "s"
 	}
-	skew, _ := time.ParseDuration(text) // 0 for other forms
+	skew, _ := time.ParseDuration(text) // an unsupported format yields 0, which selects the default
 	return cmp.Or(max(skew, 0), defaultSkew)
 }
 
-// realmOf returns the realm of a host by [domain_realm], or "".
+// realmOf looks up a host, and then its parent domains, in the [domain_realm] section. It returns "" if no
+// entry matches.
 func (p profile) realmOf(host string) string {
 	for name := host; name != ""; {
 		if realm := p.firstWord("domain_realm", name); realm != "" {

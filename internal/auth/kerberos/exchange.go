@@ -131,8 +131,8 @@ func addTimestamp(request *kdcRequest, key keytab.Entry) error {
 // maxRealms limits the length of a chain of cross-realm referrals.
 const maxRealms = 10
 
-// serviceTicket gets a ticket for a service. It follows the KDCs' referrals (RFC 6806), to the realm that was asked for
-// or to the one that has the service.
+// serviceTicket obtains a service ticket using tgt. If the service is in another realm, it follows
+// cross-realm referrals (RFC 6806) until it reaches a KDC that issues the ticket.
 func (k kdcs) serviceTicket(ctx context.Context, tgt credential, service principal) (credential, error) {
 	asked := service
 	for range maxRealms {
@@ -153,7 +153,8 @@ func (k kdcs) serviceTicket(ctx context.Context, tgt credential, service princip
 	return credential{}, unknownService(asked.String())
 }
 
-// ticketFor asks the KDC of a service's realm for a ticket.
+// tgsExchange performs one TGS exchange with a KDC of the service's realm. The result may be a referral to
+// another realm.
 func (k kdcs) ticketFor(ctx context.Context, tgt credential, service principal) (credential, error) {
 	enctypes := k.enctypes("default_tgs_enctypes")
 	if !service.isTGS() {

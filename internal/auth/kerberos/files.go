@@ -13,7 +13,8 @@ import (
 // maxFile is the maximum size of a keytab, a ticket cache or a configuration file, in bytes.
 const maxFile = 16 << 20
 
-// readFile reads a file. Its errors do not repeat the name.
+// readFile reads a file of at most maxFileBytes. Its errors omit the file name, which callers add themselves.
+// It rejects named pipes, because every login rereads the file.
 func readFile(name string) (data []byte, err error) {
 	defer func() {
 		if bad, ok := errors.AsType[*fs.PathError](err); ok {
@@ -67,7 +68,7 @@ func AbsoluteCache(name string) string {
 	return strings.TrimSuffix(name, file) + absolute(file)
 }
 
-// splitType splits TYPE:REST. A name without a type is a file.
+// splitCacheName splits a ticket cache name of the form TYPE:REST. The type defaults to "FILE".
 func splitType(name string) (kind, rest string) {
 	kind, rest, typed := strings.Cut(name, ":")
 	if !typed || len(kind) < 2 || strings.ContainsAny(kind, `/\.`) { // a single letter is a Windows drive

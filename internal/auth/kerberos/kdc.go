@@ -26,14 +26,15 @@ const (
 	maxAnswer = 1 << 20
 )
 
-// answer is a KDC's reply or refusal.
+// kdcResponse is a KDC's response: either an encoded reply or a KRB-ERROR.
 type answer struct {
 	reply   []byte
 	refusal *krbError
 	from    route
 }
 
-// ask sends a request to the KDCs of a realm, and returns the first answer.
+// sendHedged sends a hedged request to a realm's KDCs and returns the first response. It starts with the
+// first route, and adds the next route whenever delay passes or an attempt fails.
 func ask(ctx context.Context, realm string, routes []route, request []byte, delay time.Duration) (answer, error) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -71,7 +72,8 @@ func ask(ctx context.Context, realm string, routes []route, request []byte, dela
 	return answer{}, noKDC("no KDC of the realm %s answers (%s: %v); check the KDC and its address in krb5.conf", realm, first.from.addr, first.err).withCause(first.err)
 }
 
-// ask sends a request to one KDC. Its errors do not repeat the address.
+// exchange sends a request to one KDC and returns its response. System errors are stripped of the address,
+// which the caller adds.
 func (r route) ask(ctx context.Context, request []byte) (answer, error) {
 	reply, err := r.roundTrip(ctx, request)
 	if sys, ok := errors.AsType[syscall.Errno](err); ok {
@@ -123,8 +125,8 @@ func (r route) roundTrip(ctx context.Context, request []byte) ([]byte, error) {
 	return reply, err
 }
 
-// exchangeDatagrams repeats a request, at growing intervals, until a reply comes or conn is closed. KDCs recognize
-// a repeated request.
+// exchangeDatagrams sends a UDP request and retransmits it with exponential backoff until a reply arrives or
+// conn is closed. Retransmission is safe because KDCs detect duplicate requests.
 func exchangeDatagrams(conn net.Conn, request []byte) ([]byte, error) {
 	reply := make([]byte, 64<<10)
 	for wait := udpRetryDelay; ; wait *= 2 {

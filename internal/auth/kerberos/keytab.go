@@ -11,7 +11,7 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/keytab"
 )
 
-// keys are the entries of one client in a keytab, the newest first.
+// clientKeys holds one principal's keytab entries, sorted by descending key version.
 type keys struct {
 	client  principal
 	entries []keytab.Entry
@@ -102,6 +102,7 @@ func (l *LastKeytab) accepted(file string) *keys {
 	return l.keys
 }
 
+// accept records k as the keys of a successful login with file.
 func (l *LastKeytab) accept(file string, k *keys) {
 	if l == nil {
 		return
@@ -111,7 +112,7 @@ func (l *LastKeytab) accept(file string, k *keys) {
 	l.file, l.keys, l.problem = file, k, ""
 }
 
-// isNewProblem reports whether err differs from that of the last call.
+// isNewProblem records err and reports whether its message differs from the previously recorded one.
 func (l *LastKeytab) isNewProblem(err error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -32,8 +32,8 @@ const (
 	requestToken = mechanism + "\x01\x00"
 	replyToken   = mechanism + "\x02\x00"
 
-	acceptorSubkey = 4 // flag of wrap tokens
-	noLayer        = 1 // SASL's security layer: ZooKeeper neither signs nor encrypts later traffic
+	acceptorSubkey = 4 // wrap token flag: the token is protected with the server's subkey
+	noLayer        = 1 // SASL's "no security layer": ZooKeeper neither signs nor encrypts later traffic
 )
 
 // Run performs mutual authentication with the server. send must send a token and return the server's reply
@@ -72,7 +72,7 @@ func (l *Login) run(send func([]byte) ([]byte, error)) error {
 		if err != nil {
 			return err
 		}
-		if len(reply) == 0 { // with allowSaslFailedClients, a failure has no error code
+		if len(reply) == 0 { // with allowSaslFailedClients, the server signals failure only by an empty reply
 			return ErrRefused
 		}
 		if err := recoverPanic(func() (err error) { token, err = step(reply); return err }); err != nil {

@@ -34,6 +34,7 @@ const (
 	kindKRBError      kind = 30
 )
 
+// kdcRequest is an AS-REQ or TGS-REQ. Proofs is the pre-authentication data (padata).
 type kdcRequest struct {
 	Version int            `asn1:"explicit,tag:1"`
 	Kind    int            `asn1:"explicit,tag:2"`
@@ -51,6 +52,7 @@ type requestBody struct {
 	Enctypes []int32             `asn1:"explicit,tag:8"`
 }
 
+// kdcReply is an AS-REP or TGS-REP. Hints is the padata, and Grant is the encrypted part.
 type kdcReply struct {
 	Version     int                 `asn1:"explicit,tag:0"`
 	Kind        int                 `asn1:"explicit,tag:1"`
@@ -61,7 +63,7 @@ type kdcReply struct {
 	Grant       types.EncryptedData `asn1:"explicit,tag:6"`
 }
 
-// grant is the encrypted part of a kdcReply.
+// encKDCRepPart is the decrypted content of kdcReply.Grant (EncKDCRepPart in the RFC).
 type grant struct {
 	Key          types.EncryptionKey `asn1:"explicit,tag:0"`
 	LastRequests asn1.RawValue       `asn1:"explicit,tag:1"`
@@ -90,14 +92,14 @@ type apReply struct {
 	Proof   types.EncryptedData `asn1:"explicit,tag:2"`
 }
 
-// apProof is the encrypted part of an apReply.
+// encAPRepPart is the decrypted content of apReply.Proof (EncAPRepPart in the RFC).
 type apProof struct {
 	ClientTime   time.Time           `asn1:"generalized,explicit,tag:0"`
 	ClientMicros int                 `asn1:"explicit,tag:1"`
 	Subkey       types.EncryptionKey `asn1:"explicit,optional,tag:2"`
 }
 
-// krbError is KRB-ERROR.
+// krbError is a KRB-ERROR message, with which a KDC rejects a request.
 type krbError struct {
 	Version      int                 `asn1:"explicit,tag:0"`
 	Kind         int                 `asn1:"explicit,tag:1"`
@@ -134,7 +136,8 @@ func decrypt(sealed types.EncryptedData, key types.EncryptionKey, usage uint32) 
 	return plain, err
 }
 
-// newRequest returns a request for a ticket. The KDC shortens the lifetime to its limit.
+// newRequest returns an AS or TGS request for a 24-hour ticket. The KDC reduces the lifetime if it exceeds
+// the KDC's maximum.
 func newRequest(k kind, service principal, enctypes []int32) kdcRequest {
 	var nonce [4]byte
 	_, _ = rand.Read(nonce[:]) // it never fails

@@ -8,7 +8,7 @@ import (
 	"github.com/oiweiwei/gokrb5.fork/v9/types"
 )
 
-// principal is a name in a realm.
+// principal is a Kerberos identity, written NAME@REALM.
 type principal struct {
 	Name  string // with slashes between its components
 	Realm string
@@ -23,8 +23,8 @@ func parsePrincipal(text string) principal {
 	return principal{text[:at], text[at+1:]}
 }
 
-// tgs returns the ticket-granting service principal krbtgt/realm@knownIn. The realms differ for cross-realm
-// tickets.
+// tgsPrincipal returns the ticket-granting service principal krbtgt/realm@issuingRealm. The realms differ for
+// cross-realm tickets.
 func tgs(realm, knownIn string) principal { return principal{"krbtgt/" + realm, knownIn} }
 
 func (p principal) isTGS() bool { return strings.HasPrefix(p.Name, "krbtgt/") }
@@ -43,8 +43,8 @@ func (p principal) wire() types.PrincipalName {
 	return types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, p.Name)
 }
 
-// wireAsService is like wire, but gives SERVICE/HOST names the host-based name type, which KDCs require for
-// referrals.
+// wireServiceName is like wireName, but gives SERVICE/HOST names the host-based name type, which KDCs require
+// for referrals.
 func (p principal) wireAsService() types.PrincipalName {
 	if strings.Count(p.Name, "/") == 1 {
 		return types.NewPrincipalName(nametype.KRB_NT_SRV_HST, p.Name)

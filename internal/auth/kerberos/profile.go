@@ -23,7 +23,8 @@ type profile map[string][]string
 
 func (p profile) values(path ...string) []string { return p[strings.Join(path, "\n")] }
 
-// firstWord returns the first word of the first value, or "". What follows it is a comment.
+// firstWord returns the first word of a setting's first value, or "". The rest of the value is treated as a
+// comment.
 func (p profile) firstWord(path ...string) string {
 	for _, value := range p.values(path...) {
 		return firstWord(value)
@@ -71,7 +72,7 @@ func loadProfile(list string) (profile, error) {
 	return r.profile, nil
 }
 
-// profileReader reads files and what they include.
+// profileReader reads krb5.conf files, following include and includedir directives.
 type profileReader struct {
 	profile      profile
 	files, bytes int
@@ -150,7 +151,7 @@ func (p profile) parse(name, text string, include func(directive, name string) e
 // parserState tracks the current section and open blocks in a krb5.conf.
 type parserState struct {
 	open  []string // the keys of the section and of each open block
-	empty string   // the key of the previous line if that had no value: its { may follow
+	empty string   // key of a preceding "NAME =" line, whose opening brace may be on this line
 }
 
 func (at *parserState) read(p profile, line string) error {

@@ -20,6 +20,8 @@ func newKDCs(p profile) kdcs { return kdcs{p, net.DefaultResolver.LookupSRV} }
 // route is a KDC's transport protocol and address.
 type route struct{ network, addr string }
 
+// sameKDC reports whether two routes have the same address, ignoring case and a trailing dot in the host
+// name.
 func (r route) sameKDC(other route) bool {
 	return strings.EqualFold(strings.Replace(r.addr, ".:", ":", 1), strings.Replace(other.addr, ".:", ":", 1))
 }
@@ -62,7 +64,8 @@ func (k kdcs) primaryRoutes(ctx context.Context, realm string) []route {
 	return k.routesTo(listed)
 }
 
-// fromDNS returns the KDCs in a realm's SRV records, as krb5.conf would list them. It fails if DNS does not answer.
+// lookupKDCs returns the KDCs in a realm's DNS SRV records, in the syntax of krb5.conf's kdc setting. A
+// failed lookup is an error, but a missing record is not.
 func (k kdcs) fromDNS(ctx context.Context, service, realm string) (listed []string, err error) {
 	if k.isOff("dns_lookup_kdc") || k.isOff("dns_fallback") {
 		return nil, nil

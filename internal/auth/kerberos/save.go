@@ -13,10 +13,11 @@ type savedClient struct {
 type savedTicket struct {
 	Server Server
 	Ticket ticket
-	Key    []byte // the library omits it from JSON
+	Key    []byte // session key, stored separately because the library omits it from JSON
 }
 
-// Save encodes the client with its tickets, for another process. The result is as secret as a ticket cache.
+// Save serializes the client and its tickets so that another process can [Restore] them. The result contains
+// session keys, and must be protected like a ticket cache.
 func (c *Client) Save() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -28,7 +29,7 @@ func (c *Client) Save() []byte {
 	return data
 }
 
-// Restore decodes the result of [Client.Save]. It returns nil for anything else.
+// Restore decodes the result of [Client.Save]. It returns nil if data cannot be decoded.
 func Restore(data []byte) *Client {
 	var s savedClient
 	if json.Unmarshal(data, &s) != nil {

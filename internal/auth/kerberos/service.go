@@ -12,12 +12,12 @@ import (
 
 // Server is a ZooKeeper server.
 type Server struct {
-	Host string // as the user has named it
+	Host string // host name from the connection string
 	IP   string // the address in use; one name may stand for several servers
 }
 
-// principals yields the principals that the server may have, the likeliest first. The boolean says whether the
-// principal depends on the address.
+// servicePrincipals yields the candidate principals of a server, most likely first. The boolean is true if
+// the principal comes from DNS canonicalization, and so may differ between the host's IP addresses.
 func (s Settings) principals(ctx context.Context, p profile, server Server, clientRealm string) iter.Seq2[principal, bool] {
 	pattern := parsePrincipal(cmp.Or(s.Service, "zookeeper"))
 	if !strings.ContainsAny(s.Service, "/@") {

@@ -45,12 +45,13 @@ func (c *Client) source(ctx context.Context, k kdcs) (source, error) {
 	// As in MIT's client, use the keytab only if it has keys for the expired cache's principal, so that the
 	// identity does not change.
 	if _, err := loadKeys(keytab, from.client, ""); err != nil {
-		return from, nil //nolint:nilerr // noTGT has the reason
+		return from, nil //nolint:nilerr // from.tgtErr reports the failure
 	}
 	return c.fromKeytab(ctx, k, keytab, from.client)
 }
 
-// defaultClientKeytab returns the keytab that MIT's client uses without KRB5_CLIENT_KTNAME, if that exists.
+// defaultClientKeytab returns the path of MIT Kerberos's default client keytab, which applies if
+// KRB5_CLIENT_KTNAME is not set. It returns "" if the file does not exist.
 func (p profile) defaultClientKeytab() string {
 	for _, fallback := range []string{"/etc/krb5/user/%{euid}/client.keytab", "/var/kerberos/krb5/user/%{euid}/client.keytab"} {
 		file := keytabFile(p.path("default_client_keytab_name", fallback))

@@ -17,7 +17,7 @@ const (
 	jksMagic   = 0xfeedfeed
 	jksKey     = 1
 	jksTrusted = 2
-	// jksSalt precedes the content in the hash, after the password.
+	// jksSalt is the fixed string that the integrity hash inserts between the password and the content.
 	jksSalt = "Mighty Aphrodite"
 )
 
@@ -109,9 +109,9 @@ func (s *Store) jksKey() (tls.Certificate, error) {
 	return tls.Certificate{}, errors.New("it contains no key")
 }
 
-// decryptKey decrypts a key from keytool. The key is XORed with a stream of SHA-1 hashes. Each hash is over the
-// password and the previous one; the first is over the password and a salt. A last hash over password and key
-// shows whether the password is right.
+// decryptKey decrypts a private key in a JKS file. The ciphertext consists of a salt, the key XORed with a
+// keystream, and a checksum. Each keystream block is SHA-1(password + previous block), starting from the
+// salt. The checksum is SHA-1(password + key), and detects a wrong password.
 func (s *Store) decryptKey(encrypted []byte) ([]byte, error) {
 	var info struct {
 		Algorithm struct {
@@ -160,7 +160,8 @@ func (s *Store) password() []byte {
 	return b
 }
 
-// reader reads numbers and bytes from the start of b. After an error it returns zeros.
+// jksReader decodes big-endian fields from b. Its error is sticky: after the first error, reads return zero
+// values.
 type reader struct {
 	b   []byte
 	err error

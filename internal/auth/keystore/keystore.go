@@ -30,8 +30,8 @@ type Store struct {
 	Data     []byte
 }
 
-// kind returns the type of a store. The content decides between JKS and PKCS12, as in Java: keytool writes
-// PKCS12 even if the name ends in .jks.
+// detectFormat returns "PEM", "JKS" or "PKCS12". Like Java, it distinguishes JKS from PKCS12 by content and
+// not by s.Type, because keytool writes PKCS12 even to files named *.jks.
 func (s *Store) kind() (string, error) {
 	found := ""
 	switch {

@@ -13,13 +13,13 @@ import (
 	"github.com/zooctl/zooctl/ops/health"
 )
 
-// Session is the session of a client.
+// Session describes a client session: its connection, ephemeral znodes and watches.
 type Session struct {
 	ID         int64
-	Client     *ops.Client // nil if it is disconnected, or on a server that has not listed its clients
-	Server     string      // "" without a Client
+	Client     *ops.Client // nil if the session is disconnected or its server did not list its clients
+	Server     string      // address of the server that Client is connected to, or ""
 	Ephemerals []string
-	Watches    []string // nil if its server does not list them
+	Watches    []string // watched paths; nil if the session's server did not list watches
 }
 
 // List holds the sessions of an ensemble, sorted by server and ID.
@@ -89,7 +89,8 @@ func join(p *health.Picture, owned map[int64][]string) []Session {
 	return found
 }
 
-// markUnknownWatches marks the sessions that may be on a server that has not listed its watches.
+// markUnknownWatches sets Watches to nil, meaning unknown, for each session that has no listed watches and
+// may be connected to a server that did not list any.
 func markUnknownWatches(p *health.Picture, all map[int64]*Session) {
 	silent := NotAnswering(p, "wchc")
 	partial := len(silent) > 0 || p.Unasked() > 0 || slices.ContainsFunc(p.Servers, func(x health.Server) bool { return x.Err != nil && !x.OnlyLeads() })

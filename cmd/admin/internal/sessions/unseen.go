@@ -34,7 +34,7 @@ func NoneAnswers(p *health.Picture, word string) bool {
 }
 
 // ClientNotes returns notes about the information missing from a client list. clients is the sample that
-// lists connections, and holders is the sample that lists watches.
+// lists connections, and holdingsSample is the sample that lists watches.
 func ClientNotes(clients, holders *health.Picture) []string {
 	notes := clients.Gaps()
 	for _, x := range clients.Servers {
@@ -64,7 +64,8 @@ func ClientNotes(clients, holders *health.Picture) []string {
 	return notes
 }
 
-// unlistedWatches returns how many more watches the servers count than they list.
+// unlistedWatches returns the difference between the servers' watch count metric and the number of watches
+// that wchc lists. wchc omits child watches.
 func unlistedWatches(p *health.Picture) int {
 	sum := 0
 	for _, x := range p.Servers {

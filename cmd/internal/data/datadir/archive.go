@@ -23,14 +23,14 @@ import (
 // holes in a sparse file, so it has separate limits.
 const (
 	maxEntries      = 100_000
-	maxNameBytes    = 8 << 20 // total length of the data files' names
-	maxGrowth       = 100     // ratio of unpacked size to archive size, not counting padding
-	minUnpacked     = 256 << 20
-	maxPadding      = 1 << 30 // per file
+	maxNameBytes    = 8 << 20   // total length of the data files' names
+	maxGrowth       = 100       // ratio of unpacked size to archive size, not counting padding
+	minUnpacked     = 256 << 20 // bytes allowed in addition to that ratio
+	maxPadding      = 1 << 30   // per file
 	maxTotalPadding = 32 << 30
 )
 
-// IsArchive reports whether a file is a tar, plain or compressed.
+// IsArchive reports whether file is a tar archive, with or without compression.
 func IsArchive(file io.ReaderAt) bool {
 	const magic, magicAt = "ustar", 257
 	var start [magicAt + len(magic)]byte
@@ -60,7 +60,7 @@ type unpacker struct {
 	name      string
 	spool     *os.File
 	end       int64 // current size of the spool
-	bytesLeft int64
+	bytesLeft int64 // remaining budget for unpacked data, excluding padding
 	padding   int64
 	nameBytes int // total length of the stored files' names
 	buffer    []byte
@@ -86,6 +86,8 @@ func openArchive(ctx context.Context, name string, file *os.File, size int64) (*
 	return d, nil
 }
 
+// archiveError converts a tar or decompression error to [ErrData]. It leaves file system errors and
+// cancellation unchanged.
 func archiveError(ctx context.Context, err error) error {
 	_, unreadable := errors.AsType[*fs.PathError](err)
 	switch {
@@ -125,6 +127,8 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 
 var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and name the data directory")
 
+// add processes one archive entry. It stores snapshots, logs and epoch files in the spool, and skips other
+// files.
 func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) error {
 	const maxPath = 4096
 	folder, base := path.Split(path.Clean(h.Name))
@@ -214,7 +218,7 @@ func (u *unpacker) dir() (*Dir, error) {
 			regular = append(regular, d)
 		}
 	}
-	if len(regular) > 0 { // the others are copies, such as version-2.bak
+	if len(regular) > 0 { // ignore other directories, which are copies such as version-2.bak
 		parts = regular
 	}
 	return oneServer(parts, "unpack it, and name one")

@@ -32,10 +32,10 @@ type Change struct {
 	acl []byte
 }
 
-// ACL returns the ACL that the change sets, or none.
+// ACL returns the ACL that the change sets. The result is empty if the change sets no ACL.
 func (c *Change) ACL() []wire.ACL { return decodeACL(c.acl) }
 
-// Filter selects changes. Zero fields select all.
+// Filter selects changes. A field with its zero value does not restrict the selection.
 type Filter struct {
 	Path         string        // selects this znode and its descendants
 	Pattern      *pattern.Path // selects additional subtrees; may be nil
@@ -67,6 +67,7 @@ func (d *Dir) Changes(ctx context.Context, f Filter) iter.Seq2[*Change, error] {
 	}
 }
 
+// lister holds the state of one [Dir.Changes] iteration.
 type lister struct {
 	Filter
 

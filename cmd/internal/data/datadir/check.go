@@ -13,15 +13,15 @@ import (
 // Severity is the effect of a finding on the next start of the server.
 type Severity string
 
-// The severities, the worst first.
+// Severity levels, from most to least severe.
 const (
 	Fatal   Severity = "fatal"   // the server does not start
-	Loss    Severity = "loss"    // it starts with a wrong or older tree
-	Warning Severity = "warning" // it starts, but a file is damaged
+	Loss    Severity = "loss"    // the server starts with an incorrect or outdated tree
+	Warning Severity = "warning" // the server starts, but a file is damaged
 	Info    Severity = "info"    // a harmless leftover of normal operation or a crash
 )
 
-// Finding is something wrong in the files.
+// Finding describes a problem in a data file and how to fix it.
 type Finding struct {
 	Severity Severity `json:"severity"`
 	File     string   `json:"file"`
@@ -47,7 +47,7 @@ type Report struct {
 	OneFile  bool   // only the checksums of one file were verified
 }
 
-// Has reports whether a finding has one of the severities.
+// Has reports whether any finding has one of the given severities.
 func (r *Report) Has(severities ...Severity) bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(severities, f.Severity) })
 }
@@ -58,11 +58,12 @@ func (r *Report) Healthy() bool { return !r.Has(Fatal, Loss, Warning) }
 // keptSnapshots is the minimum value of autopurge.snapRetainCount.
 const keptSnapshots = 3
 
+// checker builds the Report for [Dir.Check].
 type checker struct {
 	*Dir
 	Report
 
-	intact []snapshot // oldest first
+	intact []snapshot // undamaged snapshots, oldest first
 	replay *replay
 
 	lacksData bool // replaying the files yields no tree, or an incorrect tree
@@ -149,10 +150,12 @@ func (d *Dir) checkContent(ctx context.Context) (*checker, error) {
 		c.checkTree()
 	}
 	c.lacksData = c.Has(Fatal, Loss)
-	c.replay = nil // its tree is large, and another replay may follow
+	c.replay = nil // free the tree, since checkMisplaced may build another
 	return c, nil
 }
 
+// checkSnapshots verifies each snapshot and collects the usable ones. It also reports whether the server can
+// start if none is usable.
 func (c *checker) checkSnapshots(ctx context.Context) error {
 	running, misnamed := c.WriterPID() != 0, false
 	for i, f := range c.snapshots {

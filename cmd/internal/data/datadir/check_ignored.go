@@ -31,7 +31,8 @@ func (c *checker) checkIgnored(ctx context.Context) error {
 	return nil
 }
 
-// moveData returns a remedy that moves all data files to a directory without data.
+// moveDataRemedy returns a remedy that moves all snapshots, logs and epoch files between two directories. The
+// destination is expected to contain no data files.
 func moveData(from, to string) remedy {
 	var words []string
 	for _, name := range []string{"snapshot.*", "log.*", "*Epoch"} {
@@ -64,8 +65,8 @@ func (c *checker) checkNeighbours(ctx context.Context, folder string) error {
 	return nil
 }
 
-// checkNeighbour reports the files in other as misplaced files that the server needs, as an older copy, or as
-// different data.
+// checkNeighbour adds a finding for other, a nearby directory that the server ignores. It classifies the
+// files there as misplaced files that the server needs, an older copy, or different data.
 func (c *checker) checkNeighbour(ctx context.Context, folder string, other *Dir) error {
 	path := other.dataDir
 	span, err := other.Span(ctx) // read the logs, since a file name gives only the first zxid
@@ -111,13 +112,13 @@ func (c *checker) checkMisplaced(ctx context.Context, other *Dir) (needed bool, 
 		kind, files, to = Snapshot, other.snapshots, c.dataDir
 		own = &whole.snapshots
 	}
-	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) { // a copy, rather than a missing part
+	if len(files) == 0 || shareAZxid(c.logs, other.logs) || shareAZxid(c.snapshots, other.snapshots) { // a duplicate file name means that other is a copy, not a missing part
 		return false, nil
 	}
 	*own = sorted(slices.Concat(*own, files))
 	trial, err := whole.checkContent(ctx)
 	if err != nil {
-		return false, context.Cause(ctx) // files that cannot be read are of no use
+		return false, context.Cause(ctx) // unreadable files cannot help, so report only cancellation
 	}
 	gains := trial.At.Zxid > c.At.Zxid || c.lacksData
 	mayBeForeign := kind == Log && len(other.snapshots) > 0 && trial.Digests <= c.Digests

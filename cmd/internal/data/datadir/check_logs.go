@@ -12,7 +12,8 @@ import (
 // maxFindingsPerLog keeps the report short if a log is corrupt in many places.
 const maxFindingsPerLog = 3
 
-// logCheck reads all logs, and replays those records that a starting server would.
+// logCheck holds the state of checkLogs. It reads every log record, but replays only the records that a
+// starting server would apply.
 type logCheck struct {
 	*checker
 
@@ -21,7 +22,7 @@ type logCheck struct {
 	damaged     map[string]int // the number of damaged places, by file
 	fatalAt     []int          // indexes of the findings that suggest truncating the current log
 
-	stopsAt     *Damage // where the server stops reading the current log
+	stopsAt     *Damage // damage at which a server stops reading the current log, or nil
 	skipped     int     // intact records after stopsAt that the snapshot does not cover
 	lastApplied int64   // last zxid applied before stopsAt
 }
@@ -43,6 +44,7 @@ func (c *checker) checkLogs(ctx context.Context) error {
 	return nil
 }
 
+// record checks that the intact record t follows the previous record, and replays t if a server would.
 func (l *logCheck) record(t *txn) {
 	l.Transactions++
 	if l.stopsAt != nil && l.stopsAt.File != t.file {
@@ -66,6 +68,8 @@ func (l *logCheck) record(t *txn) {
 	}
 }
 
+// checkGap adds a finding if transactions are missing before t. The gap means data loss unless the snapshot
+// covers it.
 func (l *logCheck) checkGap(t *txn) {
 	base := l.replay.base
 	if (l.possibleGap != nil && l.possibleGap.kind != truncated) || (l.prev == 0 && base.Path == "") { // already reported as damage, or t has no predecessor
@@ -86,6 +90,7 @@ func (l *logCheck) checkGap(t *txn) {
 	}
 }
 
+// damage adds a finding for damage in a log. The severity depends on how a starting server reacts to it.
 func (l *logCheck) damage(bad *Damage) {
 	if bad.kind == overlong && bad.length <= l.settings.maxRecordLength() {
 		return

@@ -35,7 +35,7 @@ type Damage struct {
 func (d *Damage) Error() string { return fmt.Sprintf("%s, offset %d: %s", d.File, d.Offset, d.Text) }
 func (d *Damage) Unwrap() error { return ErrData }
 
-// MayHideTxns reports whether transactions may be missing at this place.
+// MayHideTxns reports whether transactions may have been lost at the damaged position.
 func (d *Damage) MayHideTxns() bool { return d.kind != tornWrite && d.kind != overlong }
 
 func epochOf(zxid int64) int64 { return zxid >> 32 }
@@ -58,7 +58,8 @@ func (d *Dir) gapBefore(prev int64, t *txn) *Damage {
 	return &Damage{File: t.file, Offset: t.offset, Text: text, kind: gap}
 }
 
-// gapAtEnd returns the damage if a snapshot has transactions after the last logged one, or else nil.
+// gapAtEnd returns a Damage if a snapshot shows that there were transactions after last, the final zxid in
+// the logs. Otherwise it returns nil.
 func (d *Dir) gapAtEnd(last int64) *Damage {
 	f, ahead := d.snapshotAhead(last, math.MaxInt64)
 	if !ahead {
@@ -79,6 +80,7 @@ func (d *Dir) snapshotAhead(prev, next int64) (File, bool) {
 	return File{}, false
 }
 
+// lastChangeBefore returns the highest zxid in snapshot f's znodes that is below the zxid in its file name.
 func (d *Dir) lastChangeBefore(f File) int64 {
 	if d.lastBeforeEpoch == nil {
 		d.lastBeforeEpoch = make(map[File]int64)

@@ -54,13 +54,13 @@ func (c *Change) deletion() Deletion {
 	return Deletion{Path: string(c.Path), Session: c.Session, First: c.point(), Last: c.point(), Znodes: 1}
 }
 
-// deleteRuns groups changes into runs of consecutive deletes by one session. A run ends after maxDeletePause,
-// or when the session makes another kind of write. T is the state kept per run, which is passed to end when
-// the run ends.
+// deleteRuns groups changes into runs of consecutive deletes by one session. A run ends after a pause longer
+// than maxDeletePauseMillis, or when the session makes another kind of write. T is the state kept per run,
+// which is passed to onRunEnd when the run ends.
 type deleteRuns[T any] struct {
 	end func(*T)
 
-	open    map[int64]*deleteRun[T] // by session
+	open    map[int64]*deleteRun[T] // unfinished runs by session ID
 	sweptAt int64
 }
 
@@ -69,7 +69,8 @@ type deleteRun[T any] struct {
 	millis int64
 }
 
-// runOf returns the run that a change belongs to, or nil.
+// runOf processes the next change and returns the state of the run that it belongs to, starting a new run if
+// necessary. It returns nil if c is not a client's delete.
 func (r *deleteRuns[T]) runOf(c *Change) *T {
 	if c.Millis-r.sweptAt > maxDeletePause { // expire idle runs, since most sessions never write again
 		r.sweptAt = c.Millis
@@ -112,14 +113,14 @@ func (r *deleteRuns[T]) endAll() { r.endWhere(func(*deleteRun[T]) bool { return 
 // deletionSearch holds the candidates that findDeletion has seen so far.
 type deletionSearch struct {
 	ofRoot  Deletion   // latest run that deleted the subtree's root
-	largest partialRun // largest run after ofRoot that left the root in place
-	former  Deletion   // largest run before ofRoot that also deleted the root
+	largest partialRun // largest run after rootDeletion that left the root in place
+	former  Deletion   // largest run before rootDeletion that also deleted the root
 	recent  []Deletion // most recently ended partial runs
 
-	beforeRoot, beforeLargest Deletion // totals of the runs shortly before ofRoot and largest
+	beforeRoot, beforeLargest Deletion // totals of the runs shortly before rootDeletion and largestPartial
 }
 
-// partialRun is a run of deletes that has not reached the root.
+// partialRun is a run of deletes that removed descendants of the subtree's root, but not the root itself.
 type partialRun struct {
 	Deletion
 
@@ -127,6 +128,7 @@ type partialRun struct {
 	loss          int // deletes minus concurrent creates, so a queue consumer does not look like data loss
 }
 
+// exceeds reports whether r removed more data than other. The later run wins a tie.
 func (r partialRun) exceeds(other partialRun) bool {
 	return other.Znodes == 0 || r.loss > other.loss || (r.loss == other.loss && r.Last.Zxid > other.Last.Zxid)
 }
@@ -193,7 +195,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 // recentWindow is how far back to look for earlier attempts at the same deletion.
 const recentWindow = 10 * time.Minute
 
-// maxRecent limits the length of deletionSearch.recent, since queue consumers delete constantly.
+// maxRecentRuns limits the length of deletionSearch.recent, since queue consumers delete constantly.
 const maxRecent = 256
 
 func (s *deletionSearch) addPartial(run *partialRun) {
@@ -206,6 +208,7 @@ func (s *deletionSearch) addPartial(run *partialRun) {
 	s.recent = append(s.recent[max(len(s.recent)-maxRecent, 0):], run.Deletion)
 }
 
+// sumBefore adds up the runs that began before d and ended less than recentWindow before d began.
 func (s *deletionSearch) sumBefore(d Deletion) (sum Deletion) {
 	for _, run := range s.recent {
 		if run.First.Zxid < d.First.Zxid && d.First.Time.Sub(run.Last.Time) < recentWindow {

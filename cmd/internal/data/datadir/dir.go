@@ -17,7 +17,7 @@ var ErrData = errors.New("bad data")
 // versionDir is the subdirectory of dataDir and dataLogDir that contains the files.
 const versionDir = "version-2"
 
-// File is a snapshot or a log.
+// File is a snapshot or transaction log, on disk or in an archive.
 type File struct {
 	Path string
 	Zxid int64 // from the file name: a log's first zxid, or the last zxid before a snapshot began
@@ -35,7 +35,7 @@ func (f File) open() (io.ReaderAt, func(), error) {
 	return file, func() { _ = file.Close() }, err // read-only, so a close error is harmless
 }
 
-// Dir is the data of one server.
+// Dir is the set of snapshots and transaction logs of one server. Use [Open] to create a Dir.
 type Dir struct {
 	snapshots, logs []File // oldest first
 	dataDir, logDir string // including the version-2 element; "" for a single file
@@ -103,7 +103,8 @@ func (d *Dir) logsElsewhere() bool { return len(d.logs) == 0 && !d.isSingleFile(
 
 const specifyBothDirs = "if the server has a dataLogDir, name both as DATADIR,DATALOGDIR, or name its zoo.cfg"
 
-// logsAfter returns the logs that a server opens after a snapshot with this zxid.
+// logsAfter returns the logs that a server replays after loading a snapshot with the given zxid: the last log
+// that begins at or before zxid, and all later logs.
 func (d *Dir) logsAfter(zxid int64) []File {
 	first := 0
 	for i, f := range d.logs {

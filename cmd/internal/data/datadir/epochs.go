@@ -13,7 +13,7 @@ import (
 	"github.com/zooctl/zooctl/internal/text/hints"
 )
 
-// The files in which a member of an ensemble keeps its epochs.
+// Names of the files in which an ensemble member stores its epoch numbers.
 const (
 	currentEpoch  = "currentEpoch"
 	acceptedEpoch = "acceptedEpoch"
@@ -69,7 +69,7 @@ func (c *checker) checkEpochs(lastZxid int64) error {
 			epoch, err = logged, nil
 		}
 		if name == currentEpoch && err == nil && epoch < least {
-			if next, err := c.readEpoch(currentEpoch + ".tmp"); err == nil { // the server was about to rename it
+			if next, err := c.readEpoch(currentEpoch + ".tmp"); err == nil { // the server stopped before renaming the temporary file
 				epoch = next
 			}
 		}

@@ -8,8 +8,8 @@ import (
 	"strconv"
 )
 
-// WriterPID returns the process id of a server that has the newest log open, or 0. It needs Linux, and the
-// permission to see that process.
+// WriterPID returns the PID of a Java process that has the newest log open, or 0 if it finds none. It
+// searches /proc, so it works only on Linux and only for processes that the user may inspect.
 func (d *Dir) WriterPID() int {
 	if len(d.logs) == 0 || runtime.GOOS != "linux" {
 		return 0
@@ -23,7 +23,7 @@ func (d *Dir) WriterPID() int {
 		process := filepath.Dir(name)
 		open, _ := filepath.Glob(process + "/fd/*")
 		isLog := func(fd string) bool {
-			target, _ := os.Readlink(fd) // it may be closed by now
+			target, _ := os.Readlink(fd) // the descriptor may have been closed since the Glob
 			return filepath.Base(target) == filepath.Base(log) && sameFile(fd, log)
 		}
 		if slices.ContainsFunc(open, isLog) {

@@ -45,7 +45,8 @@ func (l *Listing) Changes() iter.Seq2[*Change, error] {
 // IsEmpty reports whether [Listing.Changes] has yielded no change.
 func (l *Listing) IsEmpty() bool { return !l.listed }
 
-// Deletions returns the recursive deletes among the changes of a subtree.
+// Deletions returns the recursive deletes found while iterating over [Listing.Changes]. They are detected
+// only if the listing collapses them or is limited to a subtree.
 func (l *Listing) Deletions() []Deletion { return l.recursive.All() }
 
 // FullDeletion extends d, which comes from [Listing.Deletions], with any of its deletes that precede the
@@ -70,8 +71,8 @@ func (l *Listing) FullDeletion(ctx context.Context, d Deletion) (Deletion, error
 	return d, nil
 }
 
-// Coverage returns the span of the logs. misleads is true if the user needs to see the span, because the
-// listing is empty or the logs do not cover the start of the requested range.
+// Coverage returns the range of history that the logs cover. mayBeIncomplete is true if the user needs to see
+// that range, because the listing is empty or the logs do not cover the start of the requested range.
 func (l *Listing) Coverage(ctx context.Context) (s Span, misleads bool, err error) {
 	s, err = l.dir.Span(ctx)
 	return s, !l.listed || (s.MissesStartOf(l.Filter) && !l.dir.isSingleFile()), err

@@ -57,7 +57,7 @@ func (d *Dir) loadable() error {
 	return nil
 }
 
-// loader chooses the snapshot to start from.
+// loader holds the state of [Dir.Load]. It chooses a snapshot and replays the logs on top of it.
 type loader struct {
 	*Dir
 
@@ -112,7 +112,7 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 			tooNew = s.end
 		default:
 			l.noteSkipped(damaged)
-			if s.Zxid < 0 { // the file was renamed
+			if s.Zxid < 0 { // the file was renamed, and its name contains no zxid
 				s.Zxid = s.end
 			}
 			return s, nil

@@ -47,13 +47,14 @@ func (d *Dir) transactions(ctx context.Context, logs []File) iter.Seq2[*txn, err
 	}
 }
 
+// logReader reads the records of transaction logs, one file at a time.
 type logReader struct {
 	file        io.ReaderAt
 	in          *bufio.Reader
 	offset      int64  // file offset of the next record
 	last        bool   // the file is the newest log
 	nextLogZxid int64  // the first zxid of the next log, or 0
-	large       []byte // buffer for records larger than readBytes
+	large       []byte // buffer for records larger than readBufferSize
 	txn         txn
 }
 
@@ -231,10 +232,12 @@ func (r *logReader) verify(offset int64, sum uint64, length int) bool {
 	return err == nil && uint64(h.Sum32()) == sum
 }
 
-// maxGuesses limits how many false candidates search verifies, since znode data can look like records.
+// maxFalseMatches limits how many false candidates findIntactRecord verifies, since znode data can look like
+// records.
 const maxGuesses = 100
 
-// search returns the offset of the first intact record from offset on with a zxid above prev, or -1.
+// findIntactRecord resynchronizes after damage. It scans forward from offset and returns the position of the
+// first intact record whose zxid is greater than prev, or -1 if it finds none.
 func (r *logReader) search(ctx context.Context, offset, prev int64) (int64, error) {
 	const window = recordHeadBytes + txnHeaderBytes
 	r.in.Reset(r.from(offset))

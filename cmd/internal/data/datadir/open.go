@@ -89,8 +89,8 @@ func openDir(name string) (*Dir, error) {
 	return found, nil
 }
 
-// looksLikeDataDir reports whether folder, which has no data where a server expects it, looks like a dataDir
-// rather than the parent of one. data is the subdirectory where files were found.
+// looksLikeDataDir reports whether dirPath, which has no data where a server expects it, looks like a dataDir
+// rather than the parent of a dataDir. data is the subdirectory where files were found.
 func looksLikeDataDir(folder, data string) bool {
 	_, err := os.Stat(filepath.Join(folder, versionDir))
 	renamed := filepath.Dir(data) == filepath.Clean(folder) && strings.HasPrefix(filepath.Base(data), versionDir)
@@ -110,8 +110,8 @@ func entryPaths(folders ...string) (paths []string) {
 	return paths
 }
 
-// oneServer combines the directories found into one Dir. If they belong to several servers, it returns an
-// error that includes the hint otherwise.
+// combineServerDirs combines the directories in parts into one Dir. If they belong to several servers, it
+// returns an error that includes nextStep as a hint.
 func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
@@ -148,7 +148,7 @@ func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, er
 	return d, nil
 }
 
-// joinInAnyOrder is like join, but swaps the arguments if the user gave the log directory first.
+// joinInAnyOrder is like joinDirs, but swaps the arguments if the user gave the log directory first.
 func joinInAnyOrder(data, logs *Dir) *Dir {
 	if len(data.snapshots) == 0 && len(logs.snapshots) > 0 && len(logs.logs) == 0 {
 		return join(logs, data)
@@ -167,8 +167,8 @@ func join(data, logs *Dir) *Dir {
 	}
 }
 
-// list returns the data files in folder/version-2, falling back to folder itself. If there are none, it
-// returns an empty Dir for the directory that a server would read.
+// listDataDir returns the data files in dirPath/version-2, falling back to dirPath itself. If there are none,
+// it returns an empty Dir for the directory that a server would read.
 func list(folder string) (*Dir, error) {
 	inner := filepath.Join(folder, versionDir)
 	outside, err := listFiles(folder)
@@ -214,7 +214,7 @@ func listFiles(folder string) (*Dir, error) {
 		path := filepath.Join(folder, e.Name())
 		info, err := os.Stat(path)
 		switch {
-		case errors.Is(err, fs.ErrNotExist): // a running server has purged it
+		case errors.Is(err, fs.ErrNotExist): // a running server purged the file after ReadDir
 		case err != nil:
 			return nil, err
 		case info.Mode().IsRegular():

@@ -20,8 +20,8 @@ type recursiveDeletes struct {
 type deletesByParent map[string]*deletedChildren
 
 type deletedChildren struct {
-	sum      Deletion
-	subtrees []Deletion
+	sum      Deletion   // total of all deletes below the parent
+	subtrees []Deletion // deleted children whose descendants were deleted too
 }
 
 // Add processes the next change from the logs.

@@ -15,7 +15,7 @@ type replay struct {
 	*tree
 
 	base          snapshot // starting snapshot; Path is "" when starting from an empty tree
-	at            Point
+	at            Point    // the most recently applied transaction
 	applied       int
 	matched       int     // number of transactions whose digest matched
 	firstMismatch *Damage // first transaction inconsistent with the tree; cleared if a later digest matches
@@ -51,7 +51,7 @@ func (r *replay) applyTxn(t *txn) {
 		return
 	case t.hasDigest && slices.Contains(r.digests[:], t.digest):
 		r.matched++
-		r.firstMismatch = nil // false alarm: the fuzzy snapshot contained changes beyond base.end
+		r.firstMismatch = nil // an earlier mismatch was spurious: the snapshot had changes beyond base.endZxid
 		return
 	case r.firstMismatch != nil:
 		return
@@ -73,7 +73,8 @@ func (r *replay) pastBase(t *txn) bool {
 	return r.base.Path == "" || epochOf(t.zxid) > epochOf(r.base.end)
 }
 
-// firstPossibleGap returns earlier if it is set, or else bad if that may hide transactions, or else nil.
+// firstPossibleGap tracks the first Damage in a series that may hide transactions. earlier is the result so
+// far, or nil, and bad is the next in the series.
 func firstPossibleGap(earlier, bad *Damage) *Damage {
 	if earlier == nil && bad.MayHideTxns() {
 		return bad
@@ -153,6 +154,8 @@ func (r *replay) stopBefore(next *txn, target int64) error {
 	return errtext.New(ErrData, "there is no transaction %#x: after %v comes %#x", target, r.at, next.zxid)
 }
 
+// stopAtEnd is called once all logs are replayed. It returns an error if they ended before the snapshot's
+// last change or before target.
 func (r *replay) stopAtEnd(d *Dir, target int64) error {
 	if r.at.Zxid < r.base.end && counterOf(r.base.end) != 0 && !d.isSingleFile() {
 		advice := "name the snapshot to read it alone"

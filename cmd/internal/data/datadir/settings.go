@@ -69,6 +69,7 @@ func (s *settings) maxRecordLength() int {
 	return limit + cmp.Or(s.extraSize, limit)
 }
 
+// raiseMaxBuffer returns a hint to raise jute.maxbuffer to the next whole MiB above length.
 func raiseMaxBuffer(length int) string {
 	return raiseBuffer.With((length>>20 + 1) << 20)
 }

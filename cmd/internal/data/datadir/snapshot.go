@@ -17,18 +17,18 @@ import (
 
 const (
 	sessionBytes  = 12
-	nodeBytes     = 68 // the key of the ACL, and the stored Stat
+	nodeBytes     = 68 // a znode's fixed-size part: its ACL table key and its Stat
 	checksumBytes = 13 // Adler-32 of all preceding bytes (8 bytes), then the string "/"
 	openACLKey    = -1
 )
 
-// snapshot describes an intact snapshot file. Snapshots are fuzzy: clients keep writing while one is taken,
-// so it may contain any of the changes after Zxid, up to end.
+// snapshot describes an intact snapshot file. Snapshots are fuzzy: clients keep writing while a snapshot is
+// taken, so it may contain any of the changes after Zxid, up to endZxid.
 type snapshot struct {
 	File
 
 	end      int64
-	endKnown bool // before 3.6, end is only a lower bound
+	endKnown bool // false before ZooKeeper 3.6, where endZxid is only a lower bound
 
 	lastBefore  int64  // highest zxid below Zxid in any znode's Stat
 	compression string // "", ".gz" or ".snappy"
@@ -36,7 +36,8 @@ type snapshot struct {
 	longestAt   int64
 }
 
-// readSnapshot reads a snapshot into a tree. Without a tree it only verifies the file, in constant memory.
+// readSnapshot loads the znodes of snapshot f into the given tree. If the tree is nil, it only verifies the
+// file, in constant memory.
 func readSnapshot(ctx context.Context, f File, into *tree) (snapshot, error) {
 	file, closeFile, err := f.open()
 	if err != nil {
@@ -192,7 +193,7 @@ func (r *snapshotReader) readNext(n int) []byte {
 		r.err = noEOF(err)
 		return nil
 	}
-	_, _ = r.sum.Write(b)  // it cannot fail
+	_, _ = r.sum.Write(b)  // writing to a hash cannot fail
 	_, _ = r.in.Discard(n) // cannot fail after Peek
 	r.offset += int64(n)
 	return b
@@ -218,7 +219,7 @@ func (r *snapshotReader) int64() int64 {
 	return 0
 }
 
-// count reads a length. -1 stands for null.
+// readLength reads the length prefix of a list or byte string. -1 means null.
 func (r *snapshotReader) count() int {
 	n := r.int32()
 	if n < -1 || n > maxRecord {
@@ -229,8 +230,8 @@ func (r *snapshotReader) count() int {
 	return int(n)
 }
 
-// buffer reads a length-prefixed byte string, reusing *memory. It returns nil for null, or if the file is
-// only being verified.
+// readBuffer reads a length-prefixed byte string, reusing *scratch. It returns nil for null, or if the file
+// is only being verified.
 func (r *snapshotReader) buffer(memory *[]byte) []byte {
 	n := r.count()
 	if n > r.found.longest {

@@ -16,14 +16,15 @@ const (
 	Log      Kind = "log"
 )
 
-// A file begins with a magic, the version 2, and 8 bytes that servers do not use.
+// A file header consists of a 4-byte magic number, the format version (2), and 8 bytes that servers do not
+// use.
 const (
 	snapshotMagic = "ZKSN\x00\x00\x00\x02"
 	logMagic      = "ZKLG\x00\x00\x00\x02"
 	headerBytes   = 16
 )
 
-// Sniff returns the kind of a file by its first bytes, or "".
+// Sniff detects from a file's header whether it is a snapshot or a log. It returns "" for any other file.
 func Sniff(file io.ReaderAt) Kind {
 	var magic [len(snapshotMagic)]byte
 	in, compression := decompress(io.NewSectionReader(file, 0, math.MaxInt64))

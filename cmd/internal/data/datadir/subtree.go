@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops/backup"
 )
 
-// Subtree is a part of a server's tree as a [backup.Tree]. Like an export, it leaves out ephemeral znodes
-// and /zookeeper.
+// Subtree is a subtree recovered from a server's data files. It implements [backup.Tree]. Like an export, it
+// omits ephemeral znodes and /zookeeper.
 type Subtree struct {
 	At     Point
 	Notes  []string // warnings about the files, for the user

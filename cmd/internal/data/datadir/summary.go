@@ -51,7 +51,7 @@ func mostWritesFirst(x, y Writes) int {
 	return cmp.Or(cmp.Compare(y.Total, x.Total), cmp.Compare(y.Bytes, x.Bytes))
 }
 
-// PatternWrites are the writes to the znodes of one pattern.
+// PatternWrites counts the writes to the znodes that match a path pattern, such as /tables/*/log.
 type PatternWrites struct {
 	Pattern string `json:"pattern"`
 	Writes
@@ -67,11 +67,11 @@ type SessionWrites struct {
 type Summary struct {
 	Patterns []PatternWrites
 	Sessions []SessionWrites
-	// WithoutPath counts the transactions that name no znode, by their operation or as "failed".
+	// WithoutPath counts the transactions that affect no znode. The key is the operation name, or "failed".
 	WithoutPath map[string]int64
 }
 
-// Summarize adds up changes, which are all at root or below it.
+// Summarize counts changes by path pattern and by session. All paths must be in the subtree at root.
 func Summarize(changes iter.Seq2[*Change, error], root string) (*Summary, error) {
 	s := &Summary{Patterns: []PatternWrites{}, WithoutPath: make(map[string]int64)}
 	patterns := pathstats.NewBelow(root, (*Writes).add)

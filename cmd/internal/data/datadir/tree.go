@@ -34,18 +34,18 @@ type digests [2]uint64
 type znode struct {
 	stat
 
-	content [len(digests{})]uint32 // the CRC of path and value, so that the digest does not need the value
+	content [len(digests{})]uint32 // CRC of path and value, so the digest can be updated without keeping the value
 	data    []byte
-	acl     *[]wire.ACL // nil if a snapshot lacks the list
+	acl     *[]wire.ACL // nil if the ACL is missing from the snapshot's ACL table
 }
 
-// tree is the state of a server. The root has the empty path.
+// tree is a server's znode tree, rebuilt in memory. znodes is keyed by path, and the root's key is "".
 type tree struct {
 	znodes     map[string]*znode
 	ephemerals map[int64]map[string]bool // by session
 	acls       map[string]*[]wire.ACL    // interned ACLs, keyed by their wire encoding
 	digests    digests
-	needsValue func(path []byte) bool // whether the value of a znode is needed
+	needsValue func(path []byte) bool // selects the znodes whose values are kept in memory
 	scratch    []byte
 }
 

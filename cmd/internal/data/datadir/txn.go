@@ -10,7 +10,7 @@ import (
 const (
 	txnHeaderBytes = 32
 	digestBytes    = 12
-	digestVersion  = 2 // the only one that servers have used
+	digestVersion  = 2 // the only digest version that servers have used
 )
 
 // txn is a decoded log record. Its byte slices are valid only until the next record is read.
@@ -28,11 +28,11 @@ type txn struct {
 	hasDigest bool
 }
 
-// step is the change of one znode.
+// step is the part of a transaction that changes one znode. A multi or closeSession can have several steps.
 type step struct {
 	op         wire.Op
 	path, data []byte
-	acl        []byte // encoded
+	acl        []byte // in wire encoding; see decodeACL
 	version    int32  // new version; for a create, the parent's cversion
 	ephemeral  bool
 	ttl        int64
@@ -67,8 +67,8 @@ func (t *txn) decode(body []byte) error {
 	return cmp.Or(err, d.Err())
 }
 
-// decodeClose reads the paths of a session's ephemeral znodes. Servers list them from 3.6 on, unless that
-// is turned off.
+// decodeCloseSession reads the paths of the closed session's ephemeral znodes. ZooKeeper 3.6 and later
+// include them in the transaction, unless that feature is disabled.
 func (t *txn) decodeClose(d *wire.Decoder) {
 	ahead := *d
 	onlyDigest := d.Len() == digestBytes && ahead.Int32() == digestVersion // unambiguous: a list of two paths would be longer
@@ -129,7 +129,7 @@ func (t *txn) decodeStep(op wire.Op, d *wire.Decoder) error {
 	return d.Err()
 }
 
-// aclEntryBytes is the length of an entry with empty strings.
+// minACLEntryBytes is the encoded length of an ACL entry with an empty scheme and ID.
 const aclEntryBytes = 12
 
 // encodedACL skips over an ACL and returns its encoded bytes.

@@ -14,14 +14,14 @@ import (
 // kafkaACL is the ACL that Kafka gives its znodes with zookeeper.set.acl.
 const kafkaACL = "auth::cdrwa,world:anyone:r"
 
-// Import fills a context from the files of a Java client.
+// Import converts a Java client's configuration files into a zooctl context, for 'context add --from'.
 type Import struct {
 	Connection javaconf.Connection
 
 	client  *javaconf.Client
 	secrets *Secrets
 	notes   []string
-	err     error // first error from absolute or storeSecret
+	err     error // first error from absolutePath or storeSecret
 }
 
 // Open parses the configuration files of a Java client. [Import.Fill] later copies their passwords to
@@ -41,7 +41,7 @@ func Open(getenv func(string) string, files []string, secrets *Secrets) (*Import
 	return &Import{Connection: conn, client: client, secrets: secrets}, Failure(err)
 }
 
-// Fill sets the fields of c that the flags have left empty.
+// Fill copies the Java client's settings into c. Fields already set by command-line flags take precedence.
 func (im *Import) Fill(c *config.Context) error {
 	c.SessionTimeout = cmp.Or(c.SessionTimeout, config.Duration(im.Connection.SessionTimeout))
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, config.Duration(im.Connection.ConnectTimeout))
@@ -75,7 +75,7 @@ func (im *Import) fillLogin(c *config.Context) error {
 	if login.User == "" && !login.IsKerberos() {
 		return nil
 	}
-	if slices.ContainsFunc(c.Auth, isSASL) { // a session has one SASL login
+	if slices.ContainsFunc(c.Auth, isSASL) { // a session can have only one SASL login
 		im.notes = append(im.notes, "--auth replaces the login of the JAAS file")
 		return nil
 	}

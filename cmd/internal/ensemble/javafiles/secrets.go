@@ -45,7 +45,7 @@ func SecretsOf(dirs config.Dirs, name string) *Secrets {
 
 func (s *Secrets) dir() string { return filepath.Join(s.dirs.Config, secretsDir) }
 
-// secretFiles returns the files in which a context expects secrets.
+// secretFiles returns the files named by the @FILE references in a context's identities and TLS passwords.
 func secretFiles(c config.Context) []string {
 	references := []string{c.Password, c.CAPassword}
 	for _, identity := range c.Auth {

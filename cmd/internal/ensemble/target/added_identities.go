@@ -38,9 +38,11 @@ func (cr *Credentials) Identity(ctx context.Context, scheme, secret string) (id 
 	return id, err
 }
 
-// secretlessSchemes are the schemes that take the identity from the connection.
+// secretlessSchemes are the auth schemes that need no secret, because the server derives the identity from
+// the connection.
 var secretlessSchemes = []string{"ip", "x509"}
 
+// addedKey returns the key in Credentials.Typed of the nth identity added for t.
 func addedKey(t *Target, n int) string { return fmt.Sprintf("added %d\n%s", n, t) }
 
 // Add registers an identity for all later sessions with t.

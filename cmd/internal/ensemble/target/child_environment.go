@@ -9,10 +9,10 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
-// environment is a list of NAME=VALUE.
+// environment is a list of NAME=VALUE entries, as returned by os.Environ.
 type environment []string
 
-// set replaces a variable. The value "" removes it.
+// set sets an environment variable, or removes it if value is empty.
 func (e *environment) set(name, value string) {
 	*e = slices.DeleteFunc(*e, func(v string) bool { return strings.HasPrefix(v, name+"=") })
 	if value != "" {
@@ -20,8 +20,11 @@ func (e *environment) set(name, value string) {
 	}
 }
 
-// ChildEnvironment returns the environment for a child command that uses t. Identities whose secret was typed
-// or comes from env:VAR are not passed on, and VAR is removed, unless ZOOCTL_AUTH lists the identity.
+// ChildEnvironment returns the environment for a child command that uses t.
+//
+// Secrets given only to this process are withheld from the child. An identity is dropped if its secret was
+// entered at a prompt or comes from env:VAR, and VAR is unset. Identities listed in ZOOCTL_AUTH are always
+// passed on.
 func (r *Resolver) ChildEnvironment(t *Target) []string {
 	env := r.baseEnvironment(t)
 	s := t.settings
@@ -63,12 +66,13 @@ func (r *Resolver) isExported(identity string) bool {
 	return slices.Contains(splitIdentities(r.Getenv(VariableOf("auth"))), identity)
 }
 
-// isTyped reports whether the secret of an identity was typed for this process alone.
+// isPromptedIdentity reports whether identity is a bare scheme such as "digest", whose secret the user enters
+// at a prompt for this process only.
 func (r *Resolver) isTyped(identity string) bool {
 	return !strings.Contains(strings.TrimSuffix(identity, ":"), ":") && identity != schemeKerberos && !r.isExported(identity)
 }
 
-// baseEnvironment returns this process's environment plus the servers and safeguards of t.
+// baseEnvironment returns this process's environment plus t's servers and safeguards (read-only, protected).
 func (r *Resolver) baseEnvironment(t *Target) environment {
 	env := environment(os.Environ())
 	env.set("ZOOCTL_SERVERS", t.String())
@@ -95,7 +99,7 @@ func (r *Resolver) passSettings(env environment, t *Target, s Settings) []string
 }
 
 // withInherited adds t's settings to h and stores the result in env as ZOOCTL_INHERITED. It also sets each
-// setting's own variable, such as ZOOCTL_AUTH, to the value in shown.
+// setting's own environment variable, such as ZOOCTL_AUTH, to the value in forScripts.
 func (r *Resolver) withInherited(env environment, h inherited, t *Target, settings, shown Layer) []string {
 	next := inherited{Variables: map[string]exportedVariable{}, Named: h.Named}
 	next.Ensembles = slices.DeleteFunc(h.Ensembles, func(e inheritedEnsemble) bool {

@@ -48,6 +48,8 @@ func (r *Resolver) inheritSafeguards(t *Target) {
 	}
 }
 
+// overlaps reports whether t and the connection string ensemble can reach the same znodes: they share a
+// server, and one chroot contains the other.
 func (t *Target) overlaps(ensemble string) bool {
 	servers, chroot, err := ops.ParseServers(ensemble)
 	shared := slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(t.Servers, s) })

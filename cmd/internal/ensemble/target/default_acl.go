@@ -42,7 +42,7 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	switch {
 	case e.Scheme == "digest" && (err != nil || secret == ""): // a service cannot prompt for the password
 		return e, errors.New("want digest:USER:HASH, digest:USER:@FILE or digest:USER:env:VAR, never a password")
-	case err != nil, e.Scheme == "auth" && e.ID != "": // servers ignore that id, so mistyped permissions would grant everything
+	case err != nil, e.Scheme == "auth" && e.ID != "": // servers ignore an auth entry's ID, so mistyped permissions would grant everything
 		return e, errors.New("want parent, or entries SCHEME:ID:PERMISSIONS such as auth::cdrwa,world:anyone:r")
 	case e.Scheme != "digest" || aclparse.IsHash(secret):
 		return e, nil
@@ -52,7 +52,8 @@ func parseDefaultEntry(text string) (wire.ACL, error) {
 	return e, err
 }
 
-// PortableACL checks a value of --default-acl, and returns it in a form that works in every directory.
+// PortableACL validates a --default-acl value and makes its password file names absolute, so that the value
+// works from any working directory.
 func PortableACL(text string) (string, error) {
 	entries, err := parseDefaultACL(text)
 	if len(entries) == 0 {
@@ -65,7 +66,8 @@ func PortableACL(text string) (string, error) {
 	return strings.Join(parts, ","), nil
 }
 
-// configureACL puts a value of --default-acl into the configuration of a session.
+// configureACL parses a --default-acl value, hashes the passwords that it refers to, and stores the result in
+// c.
 func (cr *Credentials) configureACL(ctx context.Context, text string, c *ops.Config) error {
 	entries, err := parseDefaultACL(text)
 	if err != nil {

@@ -84,6 +84,8 @@ func JavaFailure(err error) error {
 	return err
 }
 
+// javaTLS builds a TLS configuration from a Java client's settings. fallback is zooctl's own TLS
+// configuration, or nil. If only fallback enables TLS, the Java settings are applied on top of it.
 func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	on, err := client.Secure()
 	if err != nil {
@@ -133,7 +135,8 @@ func javaTLS(client *javaconf.Client, fallback *ops.TLS) (*ops.TLS, error) {
 	return c, err
 }
 
-// openJavaStore reads a store, if the settings name one.
+// openJavaStore loads a key store or trust store and its password, and passes them to read. It does nothing
+// if no store is configured. what describes the store in error messages.
 func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) error) error {
 	if store.File == "" {
 		return nil
@@ -156,7 +159,8 @@ func openJavaStore(what string, store javaconf.Store, read func(keystore.Store) 
 	return nil
 }
 
-// applyLogin replaces the SASL login of cfg, since a session has only one. Identities of other schemes stay.
+// applyLogin applies a Java client's login settings to cfg. The login replaces any existing SASL login, since
+// a session can have only one. Identities of other schemes are kept.
 func applyLogin(cfg *ops.Config, login javaconf.Login) {
 	if login.User != "" || login.IsKerberos() {
 		cfg.Kerberos = nil

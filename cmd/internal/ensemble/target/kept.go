@@ -14,12 +14,12 @@ import (
 type Kept struct {
 	Ensemble Ensemble
 	stored   bool            // the ensemble was chosen by 'context use'
-	Demo     bool            // the ensemble is the demo's initial ensemble
+	Demo     bool            // the ensemble is the one that 'zooctl demo' started with
 	former   string          // cluster to mention in the error if nothing is selected any more
 	context  *config.Context // the definition of Ensemble.Context
 
 	usedContexts []*Target // the contexts that the shell has selected, oldest first
-	origin       *Target   // see Resolver.KeepAsMember
+	origin       *Target   // context that the selected servers belong to; see Resolver.KeepAsMember
 }
 
 // Keep returns the snapshot that a shell needs to continue using e.
@@ -42,8 +42,9 @@ func (r *Resolver) Keep(e Ensemble) *Kept {
 	return kept
 }
 
-// KeepChosen calls [Resolver.Keep] for the current selection. It returns nil if the selection is already
-// kept, or on an error, which the next command reports. named is false for the default ensemble.
+// KeepChosen returns a snapshot of the currently selected ensemble, as [Resolver.Keep] does. It returns nil
+// if r.Kept already covers the selection, or on an error, which the next command reports. named is false if
+// no ensemble was selected.
 func (r *Resolver) KeepChosen() (kept *Kept, named bool) {
 	chosen, stored, err := r.Choose()
 	if err != nil || (r.Kept != nil && chosen == r.Shell) {

@@ -6,9 +6,12 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// KeepAsMember is like [Resolver.Keep] for a shell that switches to e. If e names servers of a context that the
-// shell has used, KeepAsMember also returns that context, and the snapshot inherits its safeguards and settings.
-// The most recently used context takes precedence.
+// KeepAsMember is like [Resolver.Keep] for a shell that switches to e. It prevents a user from accidentally
+// bypassing a read-only or protected context by connecting to one of its servers by address.
+//
+// If e shares a server with a context that the shell has used, and their chroots overlap, the snapshot
+// inherits that context's safeguards and settings. The context is returned as origin. The most recently used
+// context takes precedence.
 func (r *Resolver) KeepAsMember(e Ensemble) (kept *Kept, origin *Target) {
 	kept = r.Keep(e)
 	servers, chroot, err := ops.ParseServers(e.Servers)
@@ -25,7 +28,8 @@ func (r *Resolver) KeepAsMember(e Ensemble) (kept *Kept, origin *Target) {
 	return kept, nil
 }
 
-// Origin returns the context whose safeguards apply to the servers e, or nil. See [Resolver.KeepAsMember].
+// Origin returns the context from which e inherits its read-only and protected settings, or nil if there is
+// none. See [Resolver.KeepAsMember].
 func (r *Resolver) Origin(e Ensemble) *Target {
 	if r.Kept == nil || r.Kept.origin == nil || r.Kept.Ensemble != e {
 		return nil

@@ -9,7 +9,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/lockenv"
 )
 
-// Through returns t as the clients of a proxy see it: at other addresses, and without TLS.
+// Through returns a copy of t for connecting through a proxy. The copy uses the proxy's addresses and has TLS
+// disabled.
 func (t *Target) Through(addresses []string, readOnly bool) *Target {
 	through := *t
 	through.Servers, through.Cluster, through.Context, through.ReadOnly = addresses, "", "", readOnly

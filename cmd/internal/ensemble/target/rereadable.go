@@ -9,14 +9,15 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// rereadablePath returns an absolute path from which later connections and the watchdog can reread file. It
-// returns "" if the file can be read only once or only by this process, such as a pipe or /dev/stdin.
+// rereadablePath returns an absolute path from which later connections, including those of a job's watchdog
+// process, can reread a credential file. It returns "" if the file can be read only once or only by this
+// process, such as a pipe or /dev/stdin.
 func rereadablePath(file string) string {
 	info, err := os.Stat(file)
 	if err != nil || !info.Mode().IsRegular() {
 		return ""
 	}
-	file, _ = filepath.Abs(file) // "" after a failure
+	file, _ = filepath.Abs(file) // on error, file becomes "", meaning not rereadable
 	for _, descriptors := range []string{"/dev/std", "/dev/fd/", "/proc/self/"} {
 		if strings.HasPrefix(file, descriptors) {
 			return ""

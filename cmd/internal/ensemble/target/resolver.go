@@ -23,7 +23,7 @@ type Resolver struct {
 	Getenv func(string) string
 	Named  Ensemble     // selected by this invocation's flags
 	Shell  Ensemble     // selected in the zooctl shell
-	Kept   *Kept        // nil except in the shell and the browse command
+	Kept   *Kept        // snapshot of the selection; nil except in the shell and the browse command
 	Flags  []BoundFlags // flags of the enclosing invocations, outermost first, and then of this one
 
 	ConnectTimeout, SessionTimeout Timeout
@@ -75,7 +75,7 @@ func (r *Resolver) Choose() (chosen Ensemble, stored bool, err error) {
 
 func (r *Resolver) dirs() config.Dirs { return config.Find(r.Getenv) }
 
-// defaultEnsemble is where commands go if nothing is chosen.
+// defaultEnsemble is the connection string used when no ensemble is selected.
 const defaultEnsemble = "127.0.0.1:2181"
 
 // defaultTarget returns the default target. After the chosen cluster was brought down, another program may listen

@@ -20,13 +20,13 @@ const Forever = time.Duration(math.MaxInt64)
 type Sessions struct {
 	session.Loop[*ops.Conn]
 
-	Config         func(context.Context) (ops.Config, error) // called for the first session
+	Config         func(context.Context) (ops.Config, error) // loads the session configuration; the first successful result is cached
 	AllowDeparture func(*ops.Conn)                           // lets an interrupted command close the session while it is disconnected
 	WaitLeft       func(time.Duration) time.Duration         // subtracts the time spent connecting from a wait limit
 
 	config    atomic.Pointer[ops.Config]
 	hasDialed atomic.Bool
-	wasOpen   bool // the loop has had a session
+	wasOpen   bool // OpenForLoop has succeeded at least once
 }
 
 // RunFor calls Run and then Close. After wait, f's context is cancelled with timeout as its cause. A wait of

@@ -45,7 +45,7 @@ func (s *Settings) fields() iter.Seq2[string, any] {
 	}
 }
 
-// SettingFlags returns the names of the flags of all Settings.
+// SettingFlags returns the flag name of every field in [Settings].
 func SettingFlags() (names []string) {
 	for name := range new(Settings).fields() {
 		names = append(names, name)
@@ -57,7 +57,7 @@ func SettingFlags() (names []string) {
 // values.
 type Layer map[string][]string
 
-// layer returns the settings that are not empty.
+// toLayer converts the non-zero fields of s to a Layer.
 func (s Settings) layer() Layer {
 	l := Layer{}
 	for name, field := range s.fields() {
@@ -105,8 +105,8 @@ func (s *Settings) override(l Layer) {
 	}
 }
 
-// StoreIn puts the settings of l into a context. Names of files become absolute, since a context is used from other
-// directories, too.
+// StoreIn copies the settings in l into a context. It makes file names absolute, since the context may be
+// used from any working directory.
 func (l Layer) StoreIn(c *config.Context) error {
 	var given Settings
 	given.override(l)
@@ -159,7 +159,7 @@ func absoluteReference(ref string) (string, error) {
 	return "@" + file, err
 }
 
-// VariableOf is the environment variable of a global flag.
+// VariableOf returns the environment variable for a global flag, such as ZOOCTL_TLS_CA for "tls-ca".
 func VariableOf(flag string) string {
 	return "ZOOCTL_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }

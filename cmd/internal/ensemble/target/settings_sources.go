@@ -25,11 +25,11 @@ func (r *Resolver) applySettings(ctx context.Context, t *Target) {
 // BoundFlags are settings from a command line, with the ensemble that they were given for.
 type BoundFlags struct {
 	Settings Layer
-	For      Ensemble // the zero value is every ensemble
+	For      Ensemble // the zero value matches every ensemble
 }
 
-// isEnsembleOf reports whether flags were given for t. Two contexts may name the same servers with different
-// identities.
+// flagsApplyTo reports whether flags were given for t's ensemble. Contexts are compared by name, because two
+// contexts may use the same servers with different identities.
 func (r *Resolver) isEnsembleOf(ctx context.Context, flags BoundFlags, t *Target) bool {
 	e := flags.For
 	switch {
@@ -48,7 +48,7 @@ func (t *Target) isAmong(servers []string) bool {
 	return !slices.ContainsFunc(t.Servers, func(s string) bool { return !slices.Contains(servers, s) })
 }
 
-// envInherited passes [inherited] to child processes, as JSON.
+// envInherited is the environment variable that passes [inheritedSettings] to child processes, as JSON.
 const envInherited = "ZOOCTL_INHERITED"
 
 // inherited holds the settings passed down by ancestor zooctl processes.
@@ -62,6 +62,7 @@ type inherited struct {
 	Named     Ensemble                    `json:"named,omitzero"` // ZOOCTL_SERVERS, ZOOCTL_CLUSTER and ZOOCTL_CONTEXT as the parent passed them
 }
 
+// inheritedEnsemble holds the settings that an ancestor process used for one ensemble.
 type inheritedEnsemble struct {
 	Servers  []string `json:"servers"`
 	Context  string   `json:"context,omitempty"`
@@ -137,8 +138,8 @@ func (h inherited) settingsFor(t *Target) (Layer, bool) {
 	return nil, false
 }
 
-// userValue returns the user's value of a variable, given its current value. It undoes a parent's
-// replacement.
+// userValue returns the value that the user gave an environment variable. If the current value is the one
+// that a parent zooctl exported, the result is the value that the parent replaced.
 func (h inherited) userValue(variable, value string) string {
 	if v := h.Variables[variable]; value == v.Shown {
 		return v.Own

@@ -30,7 +30,7 @@ func (c Ensemble) Count() int {
 	return n
 }
 
-// Target is the ensemble of a command line, with its connection settings.
+// Target is the resolved ensemble that a command connects to, with its connection settings.
 type Target struct {
 	Servers             []string
 	Chroot              string
@@ -40,9 +40,9 @@ type Target struct {
 	SessionTimeout      time.Duration // 0 is the default
 	WaitsForStart       bool          // the user set the connect timeout, so it also covers refused connections
 
-	rawServers string // the servers as they were given
+	rawServers string // the connection string as the user wrote it
 	settings   Settings
-	pinned     *ops.Config // see Credentials.Pin
+	pinned     *ops.Config // session configuration cached by Credentials.Pin, or nil
 }
 
 // Label describes the target for messages: "cluster dev", "context prod", or the connection string.
@@ -88,5 +88,6 @@ func (t *Target) Key() string {
 	return fmt.Sprint(t.String(), "\n", t.SessionTimeout, t.ReadOnly, t.settings.layer())
 }
 
-// IsKeyOf reports whether key belongs to a target with the same servers and chroot as t.
+// IsKeyOf reports whether key, a result of [Target.Key], belongs to a target with the same servers and chroot
+// as t.
 func IsKeyOf(t *Target, key string) bool { return strings.HasPrefix(key, t.String()+"\n") }

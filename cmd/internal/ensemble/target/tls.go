@@ -20,8 +20,8 @@ var errLiteralPassword = &failure.UsageError{
 	Hint:   "give @FILE or env:VAR, or leave the flag out to be asked on a terminal",
 }
 
-// UsesTLS reports whether connections are encrypted. The setting "tls" decides; without it, any certificate
-// setting turns TLS on.
+// UsesTLS reports whether connections are encrypted. An explicit "tls" setting takes precedence. Otherwise,
+// setting a CA, certificate, server name, version list or cipher list enables TLS.
 func UsesTLS(t config.TLS) bool {
 	if t.On != nil {
 		return *t.On
@@ -35,7 +35,8 @@ func CheckTLS(t config.TLS) error {
 	return err
 }
 
-// tlsWithoutFiles returns the part of the settings that needs no file.
+// tlsWithoutFiles validates t and returns a TLS configuration with only the server name, versions and cipher
+// suites. It does not load certificates or keys.
 func tlsWithoutFiles(t config.TLS) (*ops.TLS, error) {
 	if t.Password != "" && !aclparse.IsReference(t.Password) {
 		return nil, errLiteralPassword

@@ -11,7 +11,8 @@ var (
 	// authFlag matches the values of --auth and --super, even in a line that cannot be tokenized. It accepts
 	// a space instead of the colon after the scheme, as zkCli.sh users tend to type.
 	authFlag = lazyregexp.New(`--(?:auth|super)(?:=|\s+)((?:(?:digest|sasl)\s+[^\s/:]+:)?\S+)`)
-	// addauth precedes a secret in zkCli.sh and similar tools.
+	// addauthPattern matches the addauth command of zkCli.sh and similar tools, which takes a secret as an
+	// argument.
 	addauth = lazyregexp.New(`(?i)\badd_?auth\b`)
 	// spacedIdentity matches the arguments of addauth, even after an alias or a mistyped command name.
 	spacedIdentity = lazyregexp.New(`(?i)\sdigest\s+([^\s/:@]+:)[^\s/]`)
