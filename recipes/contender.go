@@ -14,12 +14,12 @@ import (
 // contender is one znode in a lock's wait queue.
 type contender struct {
 	name     string
-	sequence int64  // its sequence number
-	marker   string // the part of the name that identifies the kind of lock
+	sequence int64  // the sequence number at the end of the name
+	marker   string // the part of the name that identifies the kind of lock, such as "-lock-" or "__READ__"
 	clientID string // identifies the client; shared by all znodes that it created for one request
 }
 
-// shared reports whether the znode is a reader's, so that other readers do not wait for it.
+// isReader reports whether the znode requests a shared (read) lock. Readers do not wait for each other.
 func (c contender) shared() bool {
 	return recipelayout.IsReader(c.marker)
 }

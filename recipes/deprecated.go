@@ -40,8 +40,8 @@ func WithText(kind error, format string, args ...any) error {
 // Deprecated: see [WithText].
 func Because(kind error, format string, args ...any) error { return errtext.New(kind, format, args...) }
 
-// ShouldRetry reports whether a loop that reads the state before it writes should continue after err: there is time
-// left, and either no server can be reached or the connection was lost during a write.
+// ShouldRetry reports whether a read-then-write loop should start over after err. It should if ctx is not
+// done and either no server is reachable or the connection was lost during a write.
 //
 // Deprecated: use [ops.Unanswered].
 func ShouldRetry(ctx context.Context, err error) bool { return reread.ShouldRetry(ctx, err) }

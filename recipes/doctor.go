@@ -21,7 +21,7 @@ const (
 
 // Finding is a problem or an observation reported by [Examine].
 type Finding struct {
-	Bad  bool   // the lock fails, or may soon fail
+	Bad  bool   // true for a problem that breaks the lock or soon may; false for an observation
 	Path string // the offending znode, or the lock path
 	What string // a one-sentence description
 	Cure string // the suggested fix; "" if none is needed
@@ -83,7 +83,8 @@ func Examine(ctx context.Context, c *ops.Conn, path string) ([]Finding, error) {
 	return append(found, mixedLibraries(path, queue)...), nil
 }
 
-// warnIfSequenceLow warns if few sequence numbers are left. They count the znodes ever created under the path.
+// warnIfSequenceLow returns a finding if path has nearly run out of sequence numbers. Every child ever
+// created under the path uses up one number.
 func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 	used := (int64(stat.Cversion) + int64(stat.NumChildren)) / 2 // Cversion counts both creations and deletions
 	left := math.MaxInt32 - used
@@ -97,7 +98,7 @@ func warnIfSequenceLow(path string, stat ops.Stat) []Finding {
 // ignores such children.
 func foreignChild(node string, stat ops.Stat) Finding {
 	name := ops.Base(node)
-	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // it may be another program's data
+	fix := moveOutOfLock.Line(node, ops.Parent(node)+"-"+name) // suggest moving instead of deleting, because it may be another program's data
 	if stat.EphemeralOwner != 0 {
 		fix = findOwner.With(node)
 	}
@@ -114,7 +115,8 @@ func foreignChild(node string, stat ops.Stat) Finding {
 	return Finding{false, node, "it is not a lock entry; no client waits for it, but go-zookeeper's Lock fails beside it", ""}
 }
 
-// mixedLibraries warns if clients in the queue do not wait for each other.
+// findIncompatibleClients returns a finding if the queue contains clients of different libraries that do not
+// recognize each other's znodes, and so could hold the lock at the same time.
 func mixedLibraries(path string, queue []contender) []Finding {
 	clients := make(map[string][]contender)
 	for _, c := range queue {

@@ -15,8 +15,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// Held is one or more locks that are held together. It may be used by several goroutines. It is a
-// [runner.Lease].
+// Held represents an acquired lock, permit or leadership, or several locks that were acquired together. It is
+// safe for concurrent use and implements [runner.Lease].
 //
 // [runner.Lease]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Lease
 type Held struct {
@@ -24,15 +24,15 @@ type Held struct {
 	c             *ops.Conn
 	paths         []string
 	primaryNodes  []string // the holder's first znode under each path
-	clientName    string   // the client name stored in run records
+	clientName    string   // the name that identifies this client in PATH.done, PATH.history and similar records
 	kind          Kind
 	layout        Layout
-	fence         int64
+	fence         int64 // the fencing token; see [Held.Fence]
 	clock         serverClock
 	terms         Terms
 	onMessage     func(line string)
-	markerNodes   []string // other znodes that Release deletes, unless the lock was lost
-	listAtRelease []string // paths that Run rechecks for incompatible clients on release
+	markerNodes   []string // the PATH.held znodes from [Held.Settle]; Release deletes them unless the lock was lost
+	listAtRelease []string // paths to check again on release; see watchIncompatibleClients
 
 	mu       sync.Mutex
 	released bool
@@ -139,15 +139,15 @@ func (h *Held) release(ctx context.Context, deleteOnce deleteFunc) (lost, err er
 	if err := h.c.DeleteSurely(ctx, h.Nodes()...); err != nil && h.c.Err() == nil {
 		return lost, &ops.Error{Op: "release", Path: h.Path(), Err: err}
 	}
-	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // too early for a timeout: someone terminated the session
+	if errors.Is(h.c.Err(), ops.ErrSessionExpired) && time.Now().Before(h.Deadline()) { // the session expired before its timeout, so it was terminated from outside
 		lost = h.c.Err()
 	}
 	return lost, nil
 }
 
-// deleteWithMarkers deletes the lock znodes and the marker znodes in one transaction. Markers are never
-// deleted separately, because they belong to the next holder once the lock znodes are gone. lost is non-nil
-// if a lock znode was already missing before the first attempt.
+// deleteWithMarkers deletes the lock znodes and the PATH.held markers (see [Held.Settle]) in one transaction.
+// Markers are never deleted separately, because they belong to the next holder once the lock znodes are gone.
+// lost is non-nil if a lock znode was already missing before the first attempt.
 func (h *Held) deleteWithMarkers(ctx context.Context, deleteOnce deleteFunc) (lost, err error) {
 	var markers []string
 	if h.Err() == nil {

@@ -16,7 +16,8 @@ import (
 // recordTimeout bounds the writing of informational records that the command does not depend on.
 const recordTimeout = 5 * time.Second
 
-// process returns the host and PID for a record, or "" if they are the client's name already.
+// processLabel returns "host:pid" for the Process field of a run record. It returns "" if that would only
+// repeat the client name.
 func (h *Held) process() string {
 	if process := Who(); process != h.clientName {
 		return process
@@ -44,8 +45,9 @@ func (h *Held) endRecord(began time.Time, o runner.Outcome, err error, interrupt
 	return end
 }
 
-// recordInHistory implements Terms.History. It is first called with a nil end before the command starts, so
-// that the run is recorded even if the machine crashes.
+// recordInHistory writes the run to each lock's PATH.history znode if Terms.History is set. It is called
+// twice: with a nil end before the command starts, so that the run is recorded even if the machine crashes,
+// and with the result afterwards.
 func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipelayout.End) {
 	if h.terms.History <= 0 {
 		return
@@ -57,6 +59,8 @@ func (h *Held) recordInHistory(ctx context.Context, began time.Time, end *recipe
 	}
 }
 
+// recordOrWarn calls write with a timeout, and reports a failure as a warning. action describes the write in
+// messages.
 func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context.Context) error) {
 	limit := recordTimeout
 	if h.Err() != nil {
@@ -67,7 +71,8 @@ func (h *Held) recordOrWarn(ctx context.Context, what string, write func(context
 	}
 }
 
-// addToHistory adds a run, or replaces its entry. Holders of a shared lock may write at the same time.
+// addToHistory adds run to the history znode at path, or updates its existing entry. It uses compare-and-set,
+// because holders of a shared lock may write concurrently.
 func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.PastRun) error {
 	isConflict := func(err error) bool { return errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNodeExists) }
 	return ops.Retry(ctx, func(err error) bool { return isConflict(err) || reread.ShouldRetry(ctx, err) }, func() error {
@@ -87,7 +92,8 @@ func (h *Held) addToHistory(ctx context.Context, path string, run recipelayout.P
 	})
 }
 
-// recordFailure adds an unsuccessful result to the attempt record (PATH.tried), for zooctl status.
+// recordFailure stores the result of an unsuccessful run in the PATH.tried znode, where "zooctl status" finds
+// it. It does nothing unless Terms.Once or Terms.OncePer is set.
 func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout.End) {
 	if run == nil || !run.recordsAttempts || end.Status == recipelayout.RunSucceeded || h.Err() != nil {
 		return
@@ -98,6 +104,6 @@ func (h *Held) recordFailure(ctx context.Context, run *onceRun, end recipelayout
 	if err == nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 		defer cancel()
-		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // on failure, status shows the attempt as unfinished
+		_ = h.putIfHeld(ctx, h.recordPath(recipelayout.TriedSuffix), data) // on failure, "zooctl status" shows the attempt as unfinished
 	}
 }

@@ -64,8 +64,8 @@ const (
 	curatorLease   = "_c_GUID-lease-"      // InterProcessSemaphoreV2
 	kazooLock      = "HEX__lock__"         // Lock, WriteLock, Election
 	kazooRead      = "HEX__rlock__"        // ReadLock
-	readerForMutex = "_c_HEX__READ__lock-" // a reader for which curatorLock waits
-	readerForLock  = "HEX__READ____lock__" // a reader for which kazooLock waits
+	readerForMutex = "_c_HEX__READ__lock-" // a reader's extra znode, which makes clients that use curatorLock wait
+	readerForLock  = "HEX__READ____lock__" // a reader's extra znode, which makes clients that use kazooLock wait
 )
 
 // namePatterns returns the name prefixes of the znodes that a client creates in one queue. The first znode is
@@ -93,8 +93,8 @@ func namePatterns(k Kind, l Layout) []string {
 	return []string{curatorLock, curatorWrite, kazooLock}
 }
 
-// prefixes returns the paths, up to their sequence numbers, of the znodes that form one place in the queue at
-// path. hex is the guid without its hyphens.
+// nodePrefixes returns the paths, without sequence numbers, of the znodes that one client creates to join the
+// wait queue at path. hex is guid without its hyphens.
 func prefixes(path string, k Kind, l Layout, guid, hex string) (all []string) {
 	fill := strings.NewReplacer("GUID", guid, "HEX", hex)
 	for _, p := range namePatterns(k, l) {

@@ -10,8 +10,8 @@ import (
 
 // Queued describes a client that holds a lock or is waiting for it.
 type Queued struct {
-	Node   string   // the path of its first znode
-	Also   []string // the paths of its other znodes
+	Node   string   // the path of the client's first znode
+	Also   []string // the paths of the extra znodes that the client created for other libraries; see [Layout]
 	Who    string   // the client's name, taken from the znode data
 	Asked  bool     // whether the client was asked to release the lock; see [Ask]
 	Shared bool     // whether the client is a [Reader]
@@ -43,7 +43,7 @@ func Contenders(ctx context.Context, c *ops.Conn, path string) ([]Queued, error)
 	}
 	var queue []Queued
 	at := make(map[string]int)       // maps a client ID to its index in queue
-	readers, writers := false, false // whether any have been seen so far
+	readers, writers := false, false // whether a reader or a writer is ahead of the current client
 	for i, f := range found {
 		switch at, known := at[line[i].clientID]; {
 		case errors.Is(f.Err, ops.ErrNoNode):

@@ -27,34 +27,35 @@ var (
 	ErrHalted = errors.New("halted after a failure")
 	// ErrBadLock means that there is unexpected data under the path of a lock.
 	ErrBadLock = errors.New("unexpected data under the lock path")
-	// ErrBadData means that data does not fit the recipe, for example a counter without a number. It matches
-	// ErrBadLock too, because programs written for the first release test for that.
+	// ErrBadData means that data is invalid for the recipe, for example a counter whose value is not a
+	// number. For backward compatibility, it also matches ErrBadLock.
 	ErrBadData = errtext.New(ErrBadLock, "unexpected data")
 )
 
-// LockOptions configure a lock or another recipe with a queue.
+// LockOptions configure a request for a lock, a semaphore permit or leadership.
 type LockOptions struct {
 	Try    bool          // fail with ErrBusy, without writing, if the lock is not free
 	Wait   time.Duration // how long to wait; 0 means forever
 	Data   []byte        // the znode data, which identifies the client; nil means "host:pid"
 	Kind   Kind          // kind of lock
 	Layout Layout        // the client libraries to interoperate with
-	Strict bool          // fail with ErrBadLock if a client in the queue does not wait for this one
+	Strict bool          // fail with ErrBadLock, instead of warning, if another library's client would ignore this lock
 	Grace  time.Duration // how long before lease expiry the lock is reported as lost; 0 means [lease.DefaultGrace]
 	Terms  Terms         // options for [Held.Run]
-	Guard  bool          // start the watchdog before creating any znode; see [runner.Guard]
+	Guard  bool          // start a watchdog process that closes the session if this program is killed; see [runner.Guard]
 	Within string        // the path of an enclosing recipe, whose ACL the lock inherits
 
-	// OnMessage, if set, gets warnings for the user, from any goroutine, until Acquire or [Held.Run] returns.
+	// OnMessage, if set, receives warnings for the user. It may be called from any goroutine until Acquire or
+	// [Held.Run] returns.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
 }
 
 // Acquire blocks until it holds the lock at path. It creates the path and any missing parents as container
-// znodes, which the servers delete some time after the last lock is released. As an exception, a znode with a
-// restricted ACL is made persistent if any client could recreate it after its deletion. The lock znodes
-// inherit the ACL of the path; see [ops.Recipe].
+// znodes, which the servers delete some time after the last lock is released. They are persistent instead
+// with a kazoo-compatible [Layout], or if they have a restricted ACL and any client could recreate them after
+// their deletion. The lock znodes inherit the ACL of the path; see [ops.Recipe].
 //
 // The error is ErrBusy, ErrWaitTimeout, ErrBadLock, the cause of ctx, or an error from package ops. If the
 // session expires, the error matches ops.ErrSessionExpired and the position in the queue is lost. Acquire
@@ -127,7 +128,7 @@ func acquire(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions)
 // interrupted request.
 func wrapLockError(ctx context.Context, path string, err error) error {
 	if errors.Is(err, ErrBadLock) {
-		return err // it contains the path
+		return err // the error already includes the path
 	}
 	if ctx.Err() != nil && !errors.Is(err, ErrBusy) {
 		err = context.Cause(ctx)
@@ -138,8 +139,8 @@ func wrapLockError(ctx context.Context, path string, err error) error {
 	return &ops.Error{Op: "lock", Path: path, Err: err}
 }
 
-// checkFree fails with ErrBusy if a client that asks for a lock of kind k would have to wait. It syncs first, so
-// that a process sees every lock that was released before its start.
+// checkFree fails with ErrBusy if a request for a lock of kind k would have to wait. It syncs first, so that
+// a lagging server does not report a lock that has already been released.
 func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -157,7 +158,8 @@ func checkFree(ctx context.Context, c *ops.Conn, path string, k Kind) error {
 	return err
 }
 
-// shouldWaitForServer reports whether err means that no server can be reached, and there is time left to wait.
+// shouldWaitForServer reports whether to retry after err: the servers are temporarily unavailable, and ctx is
+// not done.
 func shouldWaitForServer(ctx context.Context, err error) bool {
 	return ctx.Err() == nil && ops.Transient(err)
 }

@@ -15,10 +15,13 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// ErrDone means that the command was not run, because it has succeeded before.
+// ErrDone means that [Held.Run] skipped the command because it has already succeeded; see Terms.Once and
+// Terms.OncePer.
 var ErrDone = errors.New("done already")
 
-// recordNode is a run record (PATH.done or PATH.tried) and the state of its znode when it was read.
+// recordNode is a run record and the state of its znode when it was read. Terms.Once and Terms.OncePer use
+// two such records, which are siblings of the lock path. PATH.done describes the last successful run, and
+// PATH.tried describes an attempt that has not succeeded so far.
 type recordNode struct {
 	recipelayout.Run
 	path    string
@@ -35,8 +38,8 @@ func (n recordNode) writeOp(data []byte) wire.MultiOp {
 	return ops.CreateOp(n.path, data, ops.CreateOptions{})
 }
 
-// scheduleSlack is the divisor for the tolerance of OncePer: the period is shortened by one tenth. Schedulers
-// and clocks are imprecise, and skipping a daily job is worse than running it a little early.
+// periodToleranceDivisor shortens the period of Terms.OncePer by one tenth. Schedulers and clocks are
+// imprecise, and skipping a daily job is worse than running it a little early.
 const scheduleSlack = 10
 
 // covers reports whether the recorded run falls into the same period as a request made at the given time.
@@ -72,12 +75,13 @@ func (h *Held) readRecord(ctx context.Context, path string) (recordNode, error) 
 	return n, nil
 }
 
-// onceRun is a run that must be recorded if it succeeds.
+// onceRun holds the state of a run under Terms.Once or Terms.OncePer, whose success must be recorded in
+// PATH.done.
 type onceRun struct {
 	c    *ops.Recipe
-	done recordNode
-	next recipelayout.Run
-	data []byte // next, as JSON
+	done recordNode       // PATH.done as it was before the run
+	next recipelayout.Run // the record to store on success
+	data []byte           // record, encoded as JSON
 
 	recordsAttempts bool // whether to write PATH.tried; false if that znode may belong to another program
 }
@@ -152,7 +156,7 @@ func (h *Held) recordAttempt(ctx context.Context, run *onceRun, tried recordNode
 			return deletedBeforeStart(err)
 		}
 	}
-	return nil // if the write failed, a retry just measures the period from its own request time
+	return nil // PATH.tried is optional: without it, a later attempt measures the period from its own request time
 }
 
 // checkDone returns ErrDone if the last successful run makes a request at the given time unnecessary.
@@ -177,7 +181,7 @@ func (h *Held) checkDone(ctx context.Context, done recordNode, asked time.Time) 
 // dryRun returns the error that op would fail with, or nil, without applying it. It sends op in a transaction
 // whose final check always fails.
 func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error {
-	never := ops.Join(h.Node(), "never") // an ephemeral znode has no children
+	never := ops.Join(h.Node(), "never") // cannot exist, because an ephemeral znode has no children
 	_, err := retry(ctx, func() (any, error) { return c.Multi(ctx, []wire.MultiOp{op, ops.CheckOp(never, ops.Any)}) })
 	bad, ok := errors.AsType[*ops.Error](err)
 	switch {
@@ -189,8 +193,9 @@ func (h *Held) dryRun(ctx context.Context, c *ops.Recipe, op wire.MultiOp) error
 	return bad.Err
 }
 
-// recordDone records that the command has succeeded. That is true even if the lock was lost since, so the write
-// is not fenced. Its error never matches a lost session, after which callers would run the command again.
+// recordDone writes the success record, PATH.done. The command has succeeded even if the lock was lost
+// afterwards, so the write is not conditional on holding the lock. The returned error never matches
+// ops.ErrSessionExpired, because callers react to that error by running the command again.
 func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 	return h.withCleanupTimeout(ctx, h.c.SessionTimeout(), "record that the command has succeeded", func(ctx context.Context) error {
 		if run.recordsAttempts && len(h.paths) == 1 { // fast path; if it fails, the code below performs the steps separately
@@ -200,7 +205,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 			}
 		}
 		_, err := retry(ctx, func() (any, error) { return run.c.Multi(ctx, []wire.MultiOp{run.done.writeOp(run.data)}) })
-		if errors.Is(err, ops.ErrNoNode) { // a user has deleted the last record
+		if errors.Is(err, ops.ErrNoNode) { // the previous PATH.done was deleted while the command ran
 			err = h.putIfHeld(ctx, run.done.path, run.data)
 		}
 		switch {
@@ -209,7 +214,7 @@ func (h *Held) recordDone(ctx context.Context, run *onceRun) error {
 				h.onMessage(fmt.Sprintf("the success is recorded, but an older zooctl will run the command again: %v", err))
 			}
 			if run.recordsAttempts {
-				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // a leftover is ignored in the next period
+				_ = h.c.DeleteSurely(ctx, h.recordPath(recipelayout.TriedSuffix)) // on failure, the stale record is ignored in the next period
 			}
 			return nil
 		case ctx.Err() != nil, h.c.Err() != nil:

@@ -13,14 +13,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Other client libraries consider only znodes with certain markers in their names. A client that does not
-// recognize the holder's znode acquires the lock too, so this package warns the user about such clients.
+// Other client libraries consider only znodes whose names contain a certain marker, such as "-lock-" for
+// Curator or "__lock__" for kazoo. A client that does not recognize the holder's znode acquires the lock too.
+// This file detects such incompatible clients and warns the user.
 
 // waitsFor reports whether the client that created c would wait for a holder whose znode names end in the
 // given markers. shared is true if the holder is a reader.
 //
-// A name identifies the family of locks in use, and the next client may use any lock of that family. kazoo's
-// Lock and WriteLock have identical names, so the more common Lock is assumed, which ignores readers.
+// A znode name does not always identify the exact lock class, so the answer is conservative. For example,
+// kazoo's Lock and WriteLock use identical names. waitsFor assumes the more common Lock, which ignores
+// readers.
 func (c contender) waitsFor(marks []string, shared bool) bool {
 	has := func(mark string) bool {
 		return slices.ContainsFunc(marks, func(m string) bool { return strings.HasSuffix(m, mark) })
@@ -37,11 +39,12 @@ func (c contender) waitsFor(marks []string, shared bool) bool {
 	case "-lock-", "lock-":
 		return has("lock-")
 	}
-	return true // one of ours, or a client that compares only the sequence numbers
+	return true // a zooctl client, or a client that compares only the sequence numbers
 }
 
-// isIgnoredBy reports whether the client with the znodes b does not wait for the client with the znodes a. A
-// client with several znodes uses this package, which waits for every client.
+// isIgnoredBy reports whether the client that owns the znodes in b would take the lock without waiting for
+// the client that owns the znodes in a. A client with several znodes uses this package, which waits for every
+// client.
 func isIgnoredBy(a, b []contender) bool {
 	var marks []string
 	for _, c := range a {
@@ -53,8 +56,8 @@ func isIgnoredBy(a, b []contender) bool {
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
 const kazooSemaphoreWarning = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
 
-// incompatibleClientWarning returns a warning if a client among the children of a lock or semaphore does not wait for a holder
-// of this kind and layout, or "".
+// incompatibleClientWarning examines the children of a lock or semaphore. It returns a warning if one of them
+// belongs to a client that would not wait for a holder of kind k and layout l, and "" otherwise.
 func incompatibleClientWarning(path string, children []string, k Kind, l Layout) string {
 	if k == Permit {
 		if slices.ContainsFunc(children, recipelayout.IsHexUUID) {
@@ -83,7 +86,8 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 	return ""
 }
 
-// canBeOverlooked reports whether typical clients of another library do not wait for such a holder.
+// canBeOverlooked reports whether typical clients of another library would fail to wait for a holder of kind
+// k and layout l.
 func canBeOverlooked(k Kind, l Layout) bool {
 	kazoo := l == Kazoo || l == Both
 	switch k {
@@ -128,8 +132,8 @@ func (h *Held) watchIncompatibleClients(ctx context.Context) (stop func()) {
 	}
 }
 
-// warnIncompatibleClients performs the check on release. listed holds the children of each path in
-// h.listAtRelease.
+// warnIncompatibleClients performs the final check for incompatible clients when the lock is released. listed
+// holds the children of each path in h.recheckAtRelease.
 func (h *Held) warnIncompatibleClients(listed [][]string) {
 	for i, names := range listed {
 		path := h.listAtRelease[i]
@@ -139,7 +143,8 @@ func (h *Held) warnIncompatibleClients(listed [][]string) {
 	}
 }
 
-// waitBriefly calls f, which may block on a full pipe, and waits for it up to noticeDelay.
+// waitBriefly runs f in a goroutine and waits for it for at most noticeDelay. It keeps a warning that is
+// blocked on a full output pipe from blocking the caller.
 func waitBriefly(f func()) {
 	done := make(chan struct{})
 	go func() { // exits when f returns

@@ -30,20 +30,21 @@ type Place struct {
 	guid    string // unique ID embedded in this Place's znode names
 	hex     string // guid without hyphens
 	entries []*queueEntry
-	fence   int64
+	fence   int64 // the fencing token, which is the czxid of the znodes; 0 until it is known
 	clock   serverClock
 	sent    bool     // a create request may have reached the servers
 	warned  []string // warnings already shown to the user
 	root    *recipeRoot
-	exit    *cleanup.Exit
+	exit    *cleanup.Exit // limits how long Leave may take when the process is about to exit; may be nil
 }
 
-// recipeRoot describes the top znode of the recipe, such as a semaphore, that contains a wait queue.
+// recipeRoot describes the top znode of a recipe that contains a wait queue, such as a semaphore. A Place
+// creates and reads this znode along with its own znodes, which saves round trips.
 type recipeRoot struct {
 	path    string
 	data    []byte    // initial data, used if the Place has to create the znode
 	missing []string  // ancestors of the queue znodes that are known to be missing, sorted
-	list    bool      // whether to read the children into found
+	list    bool      // whether to include the znode's children in snapshot
 	found   ops.Found // the znode's state just after joining the queue; Stat is zero if unknown
 }
 
@@ -51,7 +52,7 @@ type recipeRoot struct {
 type queueEntry struct {
 	path  string
 	nodes []string // the paths of the client's znodes; nil while they are not known to exist
-	names []string // all children of path, if they were just read
+	names []string // a recent listing of path, which the next listChildren call uses instead of a request
 }
 
 // Enter joins the wait queues at one or more paths in a single transaction. Two clients that join the same
@@ -64,7 +65,8 @@ func Enter(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions) (
 	return enterAt(ctx, c, paths, opts, nil)
 }
 
-// enterAt is Enter for a queue below home, which may be nil.
+// enterWithRoot implements Enter. root describes the recipe that contains the queue, and is nil for a plain
+// lock.
 func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions, home *recipeRoot) (*Place, error) {
 	if err := checkPaths(paths); err != nil {
 		return nil, err
@@ -87,8 +89,8 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 		p.entries = append(p.entries, &queueEntry{path: path})
 	}
 	if opts.Guard {
-		// Start the watchdog before creating the znodes. If this process were killed without one, its znodes
-		// would block the queue until the session expired.
+		// Start the watchdog before creating the znodes. It is a helper process that closes the session if
+		// this process is killed. Without it, the znodes would block the queue until the session expired.
 		_ = runner.Guard(c) // retried, with error reporting, when the wait or the job starts
 	}
 	if err := p.enter(ctx); err != nil {
@@ -98,7 +100,8 @@ func enterAt(ctx context.Context, c *ops.Conn, paths []string, opts LockOptions,
 	return p, nil
 }
 
-// enter creates the znodes, with their missing parents.
+// enter creates the client's znodes and any missing parents in one transaction. If the transaction fails, it
+// corrects its list of missing parents and tries again.
 func (p *Place) enter(ctx context.Context) error {
 	parent, node := wire.OpCreateContainer, wire.OpCreate2
 	if p.opts.Layout == Kazoo || p.opts.Layout == Both {
@@ -142,7 +145,7 @@ func (p *Place) enter(ctx context.Context) error {
 			missing = slices.Concat(missing, likelyMissing, []string{ops.Parent(at)})
 			slices.Sort(missing)
 			missing, likelyMissing = slices.Compact(missing), nil
-		case errors.Is(err, ops.ErrNodeExists): // another client has created it
+		case errors.Is(err, ops.ErrNodeExists): // another client has created this parent
 			missing = slices.DeleteFunc(missing, func(m string) bool { return m == at })
 		case node != wire.OpCreate && (errors.Is(err, ops.ErrUnsupported) || errors.Is(err, wire.CodeMarshallingError)):
 			parent, node = wire.OpCreate, wire.OpCreate // servers before 3.5 support no other create in a transaction
@@ -163,7 +166,8 @@ func ancestors(paths ...string) (above []string) {
 	return slices.Compact(above)
 }
 
-// createOps returns the transaction that creates the znodes.
+// createOps returns the transaction that creates the missing parents and the client's znodes. parent and node
+// are the create opcodes for each.
 func (p *Place) createOps(parent, node wire.Op, missing []string) (txn []wire.MultiOp) {
 	for _, m := range missing {
 		var data []byte
@@ -199,7 +203,7 @@ func (p *Place) recordCreated(created []wire.MultiResult, found []ops.Found) {
 			s.nodes = append(s.nodes, m.Path)
 		}
 	}
-	for _, m := range created { // all have the same transaction id
+	for _, m := range created { // one transaction created them all, so they share a czxid
 		if m.Stat.Czxid > 0 {
 			p.setFence(m.Stat.Czxid, m.Stat.Ctime)
 		}
@@ -211,16 +215,17 @@ func (p *Place) setFence(czxid, ctime int64) {
 	p.clock.ctime = max(p.clock.ctime, ctime)
 }
 
-// nodesPerQueue returns the number of znodes for a place in one queue.
+// nodesPerQueue returns the number of znodes that the client creates in each queue; see namePatterns.
 func (p *Place) nodesPerQueue() int { return len(prefixes("", p.opts.Kind, p.opts.Layout, "", "")) }
 
-// readCzxid reads the id of the transaction that created the znodes, if the replies did not show it.
+// readCzxid reads the czxid of the client's znodes, which is the fencing token, unless the create reply
+// included it.
 func (p *Place) readCzxid(ctx context.Context) error {
 	for p.fence == 0 {
 		stat, err := p.c.Stat(ctx, p.entries[0].nodes[0])
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
-			return nil // deleted: First and Hold detect that
+			return nil // First and Hold report the deletion
 		case err != nil && !shouldWaitForServer(ctx, err):
 			return err
 		}
@@ -247,7 +252,7 @@ func (p *Place) findUnacknowledged(ctx context.Context) (all bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		// If several create requests were applied, keep the first. Place.list deletes the duplicates.
+		// If several create requests were applied, keep the first. listChildren deletes the duplicates.
 		s.nodes = own[:min(len(own), p.nodesPerQueue())]
 		all = all && len(own) >= p.nodesPerQueue()
 	}
@@ -275,7 +280,7 @@ func (p *Place) ownNodes(ctx context.Context, s *queueEntry, names []string) (ow
 		if err != nil {
 			return nil, err
 		}
-		if ok && stat.EphemeralOwner == p.c.SessionID() { // otherwise another client has copied it
+		if ok && stat.EphemeralOwner == p.c.SessionID() { // otherwise the znode is a copy made by another client
 			own = append(own, path)
 		}
 	}

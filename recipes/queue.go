@@ -49,13 +49,14 @@ func (p *Place) awaitFirst(ctx context.Context, s *queueEntry) (waited bool, err
 	}
 }
 
-// maxCheckedAhead limits polling to the front of the queue. A waiter with at most this many znodes ahead of
-// it periodically checks that its own znodes still exist. Waiters farther back notice a deletion when their
-// predecessor leaves.
+// maxAheadForPolling limits polling to the front of the queue. A waiter with at most this many znodes ahead
+// of it periodically checks that its own znodes still exist. Waiters farther back notice a deletion when
+// their predecessor leaves.
 const maxCheckedAhead = 10
 
-// await returns the next event from either watch and sets the watch that fired to nil. If check is set, it
-// also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It only reads.
+// awaitEvent returns the next event from either watch and sets the watch that fired to nil. If pollOwnNodes
+// is set, it also polls the Place's znodes and fails with [lease.ErrDeleted] if one is deleted. It sends no
+// writes.
 func (p *Place) await(ctx context.Context, watches *waitWatches, check bool) (ops.Event, error) {
 	p.startWatchdog()
 	times := leasetime.Budget{Timeout: p.c.SessionTimeout()}
@@ -105,8 +106,8 @@ func (p *Place) deleted(ctx context.Context, limit time.Duration) bool {
 	return false
 }
 
-// awaitDeletion waits until a znode is deleted. It watches the data: if the znode were deleted already, a
-// watch for its existence would stay at the server until the session ends.
+// awaitDeletion blocks until the znode at path is deleted. It sets the watch with getData instead of exists.
+// If the znode were already deleted, exists would leave a watch on the server until the session ends.
 func (p *Place) awaitDeletion(ctx context.Context, path string, check bool) error {
 	for {
 		_, _, events, err := p.c.GetW(ctx, path)
@@ -230,7 +231,7 @@ func (p *Place) checkLockPath(ctx context.Context, path string, names []string, 
 	return nil
 }
 
-// isSemaphore reports whether path, which has the children names, belongs to a semaphore.
+// isSemaphore reports whether path is in use as a semaphore. names lists the children of path.
 func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) (bool, error) {
 	if !slices.Contains(names, recipelayout.Permits) {
 		return false, nil
@@ -242,7 +243,7 @@ func isSemaphore(ctx context.Context, c *ops.Conn, path string, names []string) 
 	return slices.ContainsFunc(held, func(c contender) bool { return recipelayout.IsPermit(c.marker) }), err
 }
 
-// contendersAt reads the queue at path, which may be missing.
+// readContenders reads the wait queue at path. A missing path is an empty queue.
 func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, error) {
 	names, err := retry(ctx, func() ([]string, error) {
 		names, _, err := c.Children(ctx, path)
@@ -254,7 +255,7 @@ func contendersAt(ctx context.Context, c *ops.Conn, path string) ([]contender, e
 	return contenders(path, names)
 }
 
-// warnOnce passes a warning to the user, once.
+// warnOnce passes a warning to OnMessage, unless the same warning was already sent.
 func (p *Place) warnOnce(line string) {
 	if p.opts.OnMessage == nil || slices.Contains(p.warned, line) {
 		return

@@ -15,7 +15,7 @@ import (
 const (
 	releaseTimeout     = leasetime.Stall + leasetime.Failover // how long to wait for servers to release a lock
 	lostReleaseTimeout = time.Second                          // replaces releaseTimeout if the lock is already lost
-	noticeDelay        = time.Second                          // delay before the user is told about the wait
+	noticeDelay        = time.Second                          // how long a cleanup may take before the user is notified
 )
 
 // releaseAfterRun releases the lock after a command has run. It waits only briefly for unresponsive servers,
@@ -45,7 +45,8 @@ func (h *Held) releaseAfterRun(ctx context.Context, o runner.Outcome) (lost erro
 	return lost
 }
 
-// withCleanupTimeout calls f with a timeout, even if ctx is already done. It notifies the user if f is slow.
+// withCleanupTimeout calls f with a timeout, even if ctx is already done. If f is slow, it notifies the user
+// with a message that contains action, such as "release /locks/a".
 func (h *Held) withCleanupTimeout(ctx context.Context, limit time.Duration, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()

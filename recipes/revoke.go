@@ -43,13 +43,13 @@ func requestRevocation(ctx context.Context, c *ops.Conn, node string) error {
 				return nil
 			}
 			text := who + "\n" + recipelayout.Revoke
-			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // a Curator znode: its listener requires the data to equal the request exactly
+			if (who == "" || net.ParseIP(who) != nil) && !strings.Contains(node, "-latch-") { // probably a Curator client, which recognizes the request only if it is the entire value
 				text = recipelayout.Revoke
 			}
 			_, err = c.Set(ctx, node, []byte(text), stat.Version)
 		}
 		switch {
-		case err == nil, errors.Is(err, ops.ErrNoNode): // the holder has released the lock
+		case err == nil, errors.Is(err, ops.ErrNoNode): // ErrNoNode means that the holder has already released the lock
 			return nil
 		case !reread.ShouldRetry(ctx, err) && !errors.Is(err, ops.ErrBadVersion):
 			return err
@@ -66,8 +66,9 @@ func Break(ctx context.Context, c *ops.Conn, q Queued) error {
 	return c.Err() // DeleteSurely also succeeds if the session has ended
 }
 
-// Contended returns how many clients wait for the lock that is held by znode node, and whether [Ask] was
-// called for it. It fails with [lease.ErrDeleted] if the znode does not exist.
+// Contended returns how many clients are waiting for the holder whose lock znode is node, and whether [Ask]
+// has requested that holder to release the lock. It fails with [lease.ErrDeleted] if the znode does not
+// exist.
 func Contended(ctx context.Context, c *ops.Conn, node string) (waiting int, wanted bool, err error) {
 	queue, err := Contenders(ctx, c, ops.Parent(node))
 	if err != nil {

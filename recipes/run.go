@@ -22,7 +22,7 @@ const (
 	EnvLockPath = "ZOOCTL_LOCK_PATH"          // the path of the lock
 	EnvLockNode = "ZOOCTL_LOCK_NODE"          // the path of the holder's znode, the first if there are several for one lock
 	EnvFence    = "ZOOCTL_FENCE"              // [Held.Fence], in decimal
-	EnvSession  = "ZOOCTL_SESSION"            // the id of the session, as 0x…
+	EnvSession  = "ZOOCTL_SESSION"            // the session ID, in hexadecimal with a 0x prefix
 	EnvTimeout  = "ZOOCTL_SESSION_TIMEOUT_MS" // the negotiated session timeout
 )
 
@@ -79,7 +79,8 @@ func (h *Held) Run(ctx context.Context, cmd runner.Command) (runner.Outcome, err
 	return o, err
 }
 
-// run runs the command, and records its success if once is not nil.
+// runAndRecord runs the command and records the run in the lock's history. once is non-nil under Terms.Once
+// or Terms.OncePer, and the success or failure is then recorded for those too.
 func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runner.Outcome, error) {
 	cmd.Env = h.environment(cmd.Env)
 	interrupted, callerHook := false, cmd.Interrupted
@@ -109,7 +110,8 @@ func (h *Held) run(ctx context.Context, cmd runner.Command, once *onceRun) (runn
 	return o, err
 }
 
-// environment adds the variables for the command to env, or to the environment of this process if env is nil.
+// environment returns env plus the environment variables that describe the lock. A nil env stands for this
+// process's environment.
 func (h *Held) environment(env []string) []string {
 	if env == nil {
 		env = os.Environ()

@@ -47,10 +47,11 @@ func AcquirePermit(ctx context.Context, c *ops.Conn, path string, n int, opts Lo
 type PermitRequest struct {
 	Permits int // the number of permits; 0 keeps the stored number
 
-	wroteLimit bool
+	wroteLimit bool // an earlier attempt has stored Permits, or there was nothing to store
 }
 
-// begin starts an attempt on the session c. The caller must call end afterwards.
+// begin returns the state for an attempt on the session c. The caller must call end afterwards, which saves
+// in r whether the number of permits has been written.
 func (r *PermitRequest) begin(c *ops.Conn, path string, opts LockOptions) (s *semaphore, end func()) {
 	s = &semaphore{c: c, path: path, n: max(r.Permits, 1), wroteLimit: r.wroteLimit || r.Permits <= 0, opts: opts}
 	return s, func() { r.wroteLimit = s.wroteLimit }
@@ -77,11 +78,11 @@ type semaphore struct {
 	c                *ops.Conn
 	path             string
 	n                int  // the last known number of permits
-	wroteLimit       bool // this client has written n, so a different number is newer
+	wroteLimit       bool // the stored number takes precedence, because this client has already set it or specified none
 	opts             LockOptions
 	missing          []string // parent znodes that checkAvailable found to be missing
-	hasOtherChildren bool     // path has children besides the permits' parent, such as the wait queue
-	permitPrefix     string   // name prefix of the ID's persistent permit; empty for ordinary permits
+	hasOtherChildren bool     // path has children besides leases/, the parent of the permits
+	permitPrefix     string   // for [TakePermit], the name prefix of the caller's persistent permit; otherwise empty
 }
 
 func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
@@ -106,8 +107,9 @@ func (s *semaphore) acquire(ctx context.Context) (*Held, error) {
 	}
 }
 
-// checkAvailable fails if a lock or kazoo's Semaphore is in use at the path, and with Try if no permit is free. It writes
-// nothing: kazoo counts every child of the path as a permit.
+// checkAvailable fails if a lock or kazoo's Semaphore is in use at the path. With LockOptions.Try, it also
+// fails if it can determine that no permit is free. It creates no znodes, because kazoo would count any new
+// child of the path as a permit.
 func (s *semaphore) checkAvailable(ctx context.Context) error {
 	var survey sync.WaitGroup
 	survey.Go(func() { s.missing = s.c.Recipe(s.path).Survey(ctx, ancestors(s.path)...) })
@@ -133,7 +135,7 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	if queue, _ := contenders(s.path, names); len(queue) > 0 {
 		return &ops.Error{Op: "semaphore", Path: s.path, Err: errPathIsLock}
 	}
-	if !s.opts.Try || s.wroteLimit { // with wroteLimit, the stored limit applies, and it has not been read yet
+	if !s.opts.Try || s.wroteLimit { // the stored number of permits has not been read yet, so createPermit has to decide
 		return nil
 	}
 	names, err = s.c.FreshChildren(ctx, permits)
@@ -150,10 +152,10 @@ func (s *semaphore) checkAvailable(ctx context.Context) error {
 	return err
 }
 
-// waitInQueue waits until it is the first waiter, and then for a permit.
+// waitInQueue joins the semaphore's wait queue. Once the client is at the front, it waits for a free permit.
 func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	opts := s.opts
-	opts.Kind, opts.Layout = Selector, Curator // the queue of Curator's mutex; no other library uses it here
+	opts.Kind, opts.Layout = Selector, Curator // a single znode, named as in Curator's mutex; only Curator shares this queue
 	opts.OnMessage, opts.Strict = nil, false
 	opts.Within = cmp.Or(opts.Within, s.path)
 	p, err := Enter(ctx, s.c, []string{ops.Join(s.path, recipelayout.PermitWaiters)}, opts)
@@ -170,8 +172,8 @@ func (s *semaphore) waitInQueue(ctx context.Context) (*Held, error) {
 	return s.createPermit(ctx, true)
 }
 
-// createPermit creates a permit znode. The client holds the permit once fewer than n znodes precede it. If
-// wait is set, createPermit blocks until then; otherwise it fails with errFull.
+// createPermit creates a permit znode. The client holds the permit once fewer than s.limit znodes precede it.
+// If wait is set, createPermit blocks until then; otherwise it fails with errNoFreePermit.
 func (s *semaphore) createPermit(ctx context.Context, wait bool) (*Held, error) {
 	opts := s.opts
 	opts.Kind, opts.Layout = Permit, Curator
@@ -210,9 +212,11 @@ func (s *semaphore) checkNoLock(ctx context.Context, names []string) error {
 	return err
 }
 
-// writeLimit stores s.n as the number of permits on the first call. Later calls read the stored number into
-// s.n. If newcomer is set and the path has children besides the permits' parent, it also calls checkNoLock.
-// If fresh has a Stat, it replaces the first read.
+// syncLimit reconciles s.limit with the number of permits stored in the semaphore's znode. If
+// s.useStoredLimit is set and a number is stored, it adopts that number. Otherwise it writes s.limit.
+//
+// prefetched, if its Stat is non-zero, is a recent read of the znode that saves a request. If checkForLock is
+// set and the znode has more than one child, syncLimit also calls checkNoLock.
 func (s *semaphore) writeLimit(ctx context.Context, fresh ops.Found, newcomer bool) error {
 	for ; ; fresh = (ops.Found{}) {
 		data, stat := fresh.Data, fresh.Stat
@@ -258,7 +262,8 @@ func (s *semaphore) parseLimit(data []byte) (int, error) {
 	return n, nil
 }
 
-// awaitPermit waits until fewer than s.n znodes are before the place p. Without wait it fails with errFull instead.
+// awaitPermit blocks until fewer than s.limit permit znodes precede p's znode. If wait is false, it fails
+// with errNoFreePermit instead of blocking.
 func (s *semaphore) awaitPermit(ctx context.Context, p *Place, wait bool) error {
 	entry := p.entries[0]
 	var changes waitWatches

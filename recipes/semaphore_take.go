@@ -19,7 +19,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// errHasPermit means that the id has a permit already.
+// errHasPermit means that the ID passed to [TakePermit] already holds a permit.
 var errHasPermit = errors.New("the id has a permit")
 
 var errMayHavePermit = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the permit, so the id may have it; take it again, or give it back")
@@ -113,13 +113,14 @@ func (s *semaphore) persist(ctx context.Context, h *Held) error {
 // the same ID. A watch would wake all waiters on every release.
 const permitPollInterval = time.Second
 
-// untilTaken returns a context that is canceled with errHasPermit once the request's ID holds a permit.
+// cancelWhenIDHasPermit returns a context that is canceled with errHasPermit once another process has
+// acquired a persistent permit for the request's ID. It does not poll for requests without an ID.
 func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var polling sync.WaitGroup
 	polling.Go(func() { // exits when ctx is done
 		for s.permitPrefix != "" && await.Pause(ctx, permitPollInterval) {
-			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // the wait itself reports a failure
+			names, _, _ := s.c.Children(ctx, ops.Join(s.path, recipelayout.Permits)) // errors are left to the caller's own requests to report
 			if slices.ContainsFunc(names, s.isTaken) {
 				cancel(errHasPermit)
 			}
@@ -131,7 +132,8 @@ func (s *semaphore) untilTaken(ctx context.Context) (_ context.Context, stop fun
 	}
 }
 
-// takenNodes returns the znodes of the id's permit, the oldest first.
+// persistentPermits returns the paths of the persistent permits of the request's ID, oldest first. There is
+// normally at most one.
 func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) {
 	dir := ops.Join(s.path, recipelayout.Permits)
 	names, err := retry(ctx, func() ([]string, error) { return s.c.FreshChildren(ctx, dir) })
@@ -146,12 +148,13 @@ func (s *semaphore) takenNodes(ctx context.Context) (nodes []string, err error) 
 	return nodes, err
 }
 
-// isTaken reports whether a znode is the permit of the request's id.
+// isOwnPersistentPermit reports whether name is a persistent permit of the request's ID.
 func (s *semaphore) isTaken(name string) bool {
 	return s.permitPrefix != "" && strings.HasPrefix(name, s.permitPrefix)
 }
 
-// GivePermit releases the permit that [TakePermit] has taken for an id. It returns false if there is none.
+// GivePermit releases the persistent permit that [TakePermit] acquired for id. It returns false if id holds
+// no permit.
 func GivePermit(ctx context.Context, c *ops.Conn, path, id string) (bool, error) {
 	if err := ops.CheckPath(path); err != nil {
 		return false, &ops.Error{Op: "semaphore", Path: path, Err: err}

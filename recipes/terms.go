@@ -110,7 +110,7 @@ func (h *Held) putIfHeld(ctx context.Context, path string, data []byte) error {
 	return err
 }
 
-// retry calls f, which must be idempotent, until a server has answered.
+// retry calls f, which must be idempotent, until a server replies or ctx is done.
 func retry[T any](ctx context.Context, f func() (T, error)) (v T, err error) {
 	err = ops.Retry(ctx, func(err error) bool { return reread.ShouldRetry(ctx, err) }, func() (err error) {
 		v, err = f()

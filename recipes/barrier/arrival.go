@@ -17,7 +17,8 @@ import (
 // is the barrier size that the process expects, and I is a hash of its ID. Listing the children is therefore
 // enough to decide which processes can form a round.
 
-// newGUID returns a name for a process that waits for n members. id may be "".
+// newGUID returns a UUID in the above format for a process that expects a barrier of size n. If id is "", the
+// last group is random.
 func newGUID(n int, id string) string {
 	random := recipelayout.NewID()
 	identity := random[24:]
@@ -31,7 +32,7 @@ func newGUID(n int, id string) string {
 // arrival is the znode of a waiting process.
 type arrival struct {
 	name  string
-	order int64 // its sequence number or its czxid
+	order int64 // arrival order: the sequence number in a Meeting, the czxid in a double barrier
 }
 
 // size returns the barrier size that the process expects, or 0 if its name does not encode one.
@@ -43,8 +44,8 @@ func (a arrival) size() int {
 	return int(n)
 }
 
-// admitsAll reports whether the process uses an older zooctl release or another library. Such clients treat
-// every process that arrived before the barrier opened as a member of their round.
+// isLegacyClient reports whether the process uses an older zooctl release or another library. Such clients
+// assume that every process that arrived before the barrier opened has been admitted.
 func (a arrival) admitsAll() bool { return a.size() == 0 }
 
 // acceptsSize reports whether the process can take part in a barrier of size n.
@@ -63,9 +64,10 @@ func (a arrival) identity() string {
 
 func byOrder(a, b arrival) int { return cmp.Compare(a.order, b.order) }
 
-// countable filters sorted down to the arrivals that count towards a barrier of size n. If several processes
-// share an ID, only the last counts, since it replaces the others. If one process has several znodes, only
-// the first counts; the duplicates come from a request that was applied after its connection was lost.
+// countable returns the arrivals that count towards a barrier of size n. The input must be in arrival order.
+// If several processes share an ID, only the last counts, since it replaces the others. If one process has
+// several znodes, only the first counts; the duplicates come from a request that was applied after its
+// connection was lost.
 func countable(sorted []arrival, n int) []arrival {
 	counted := make(map[string]arrival, len(sorted))
 	for _, a := range sorted {
@@ -76,9 +78,10 @@ func countable(sorted []arrival, n int) []arrival {
 	return slices.DeleteFunc(slices.Clone(sorted), func(a arrival) bool { return counted[a.identity()] != a })
 }
 
-// admitOps returns the operations that admit the arrivals in round, a subsequence of sorted. The operations
-// fail if any of those processes has left. They also delete the uncounted znodes that precede the round's
-// last member, whose owners would otherwise conclude that they were admitted.
+// admitOps returns the operations that admit a group of processes through the barrier. sorted lists all
+// arrivals in order, and round lists those to admit. The operations fail if a process in round has left. They
+// also delete the other znodes that precede the last member of round, whose owners would otherwise conclude
+// that they were admitted.
 func admitOps(path string, sorted, round []arrival) (txn []wire.MultiOp) {
 	for _, a := range sorted {
 		switch {

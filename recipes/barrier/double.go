@@ -14,13 +14,15 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Member is a process in a double barrier.
+// Member is a process in a double barrier. Each member has an ephemeral znode under the barrier's path. A
+// further child named "ready" exists while the barrier is open. The members that are admitted together form a
+// round.
 type Member struct {
 	c    *ops.Conn
 	path string
-	n    int
+	n    int // the barrier size
 	id   string
-	node string
+	node string // path of the member's znode
 
 	openedZxid   int64 // zxid of the transaction that opened the member's round
 	admittedZxid int64 // members whose czxid is at most this value belong to the round
@@ -31,7 +33,7 @@ type Member struct {
 // Options configure a member of a double barrier.
 type Options struct {
 	ID   string // processes with the same ID count once, so that a restarted one takes the place of the dead one
-	Halt bool   // see [EnterHalting]
+	Halt bool   // stop this member's command if another member fails; see [EnterHalting]
 }
 
 // Enter blocks until n processes have entered the double barrier at path. The first n form a round. Later
@@ -90,7 +92,7 @@ func (m *Member) awaitPreviousRound(ctx context.Context) error {
 		}
 		names, parent, change, err := m.c.ChildrenW(ctx, m.path)
 		if errors.Is(err, ops.ErrNoNode) || (err == nil && !slices.Contains(names, recipelayout.BarrierReady)) {
-			return true, nil, nil // the round has just ended; these members wait for the next
+			return true, nil, nil // the round has just finished; any listed members are waiting for the next round
 		}
 		if err != nil || len(members(names)) > 0 {
 			running = err == nil
@@ -121,15 +123,15 @@ func (m *Member) create(ctx context.Context) error {
 	}
 }
 
-// members returns the names of the members, in the order in which they leave.
+// memberNames returns the barrier's children without the ready znode, sorted by name.
 func members(names []string) []string {
 	all := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == recipelayout.BarrierReady })
 	slices.Sort(all)
 	return all
 }
 
-// withdraw deletes the znode of a member that was not let in, or closes the session if that fails, so
-// that other processes do not count it.
+// withdraw deletes the member's znode without waiting for the other members, so that they stop counting it.
+// If the deletion fails, it closes the session.
 func (m *Member) withdraw(ctx context.Context) {
 	if m.node == "" || m.c.Err() != nil {
 		return
@@ -172,7 +174,7 @@ func (m *Member) leave(ctx context.Context) error {
 			return err == nil, nil, err
 		}
 		_, stat, change, err := m.c.GetW(ctx, ops.Join(m.path, next))
-		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.size() != 0) { // gone, or waiting for the next round
+		if errors.Is(err, ops.ErrNoNode) || (stat.Czxid > m.openedZxid && arrival{name: next}.size() != 0) { // that member has left, or belongs to the next round
 			round = slices.DeleteFunc(round, func(name string) bool { return name == next })
 			return false, nil, nil
 		}
@@ -180,15 +182,17 @@ func (m *Member) leave(ctx context.Context) error {
 	})
 }
 
-// leaveStep does the next step of leaving, and returns the member to wait for, or "" if all have left. The member
-// with the lowest name waits for all others and then deletes its znode together with ready; the others delete theirs
-// and wait for it.
+// leaveStep performs one step of the exit protocol. remaining lists the round's remaining members, sorted by
+// name. It returns the member to wait for, or "" if all have left.
+//
+// The member with the lowest name waits for all others, and then deletes its own znode and the ready znode.
+// Every other member deletes its own znode and waits for the lowest member.
 func (m *Member) leaveStep(ctx context.Context, rest []string) (next string, err error) {
 	own := slices.Index(rest, ops.Base(m.node))
 	switch {
 	case len(rest) == 1 && own == 0:
 		_, err := m.c.Multi(ctx, []wire.MultiOp{ops.DeleteOp(m.node, ops.Any), ops.DeleteOp(m.readyPath(), ops.Any)})
-		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has deleted ready
+		if errors.Is(err, ops.ErrNoNode) { // a kazoo member has already deleted the ready znode
 			err = m.c.DeleteSurely(ctx, m.node)
 		}
 		return "", err
@@ -200,7 +204,8 @@ func (m *Member) leaveStep(ctx context.Context, rest []string) (next string, err
 	return rest[0], err
 }
 
-// removeReady deletes the ready znode of a round whose last member has crashed.
+// deleteOwnRoundReady deletes the ready znode if it still belongs to this member's round. The znode is left
+// over if the round's last member crashed.
 func (m *Member) removeReady(ctx context.Context, parent ops.Stat) error {
 	stat, exists, err := m.c.Exists(ctx, m.readyPath())
 	if err != nil || !exists || stat.Czxid != m.openedZxid {

@@ -10,13 +10,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Close closes the gate at path by creating the znode and any missing parents. It does nothing if the gate is
-// already closed. It fails with [ErrOther] if a lock is in use at path.
+// Close closes the gate at path. A gate is a barrier that blocks processes while its znode exists, so Close
+// creates the znode and any missing parents. It does nothing if the gate is already closed. It fails with
+// [ErrOther] if a lock is in use at path.
 func Close(ctx context.Context, c *ops.Conn, path string) error {
 	for {
 		_, err := c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if reread.ShouldRetry(ctx, err) {
-			continue // closing it twice changes nothing
+			continue // safe to retry, because closing a gate is idempotent
 		}
 		if !errors.Is(err, ops.ErrNodeExists) {
 			return err
@@ -68,7 +69,7 @@ func Pass(ctx context.Context, c *ops.Conn, path string, try bool) error {
 
 // PassGate is like [Pass], but also returns if the gate has been open at any time since the first call on w.
 func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
-	// This server may not know yet that the gate was closed through another one.
+	// Sync first, because a lagging server could show a closed gate as open.
 	if err := catchUp(ctx, c, w.Path); err != nil {
 		return err
 	}
@@ -85,8 +86,8 @@ func (w *Waiter) PassGate(ctx context.Context, c *ops.Conn, try bool) error {
 	})
 }
 
-// catchUp waits until the server has applied all earlier writes. It waits for a server if none is
-// connected.
+// syncWithRetry blocks until the connected server has applied all earlier writes. It retries while no server
+// is reachable.
 func catchUp(ctx context.Context, c *ops.Conn, path string) error {
 	err := c.Sync(ctx, path)
 	for reread.ShouldRetry(ctx, err) {

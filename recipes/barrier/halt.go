@@ -15,10 +15,11 @@ import (
 	"github.com/zooctl/zooctl/recipes/runner"
 )
 
-// A halting member (Options.Halt) stops its command as soon as any member fails. The halting members agree on
-// a verdict for their round: the first write to the ready znode wins. Each of them keeps its znode until
-// there is a verdict, so a member that disappears earlier has crashed. A member signals that its command
-// succeeded by rewriting its own znode, which increments the version.
+// A halting member of a double barrier (Options.Halt) stops its command as soon as any member fails. The
+// halting members agree on the outcome of their round, called the verdict. It is stored in the barrier's
+// "ready" znode, and the first write wins. Each halting member keeps its own znode until there is a verdict,
+// so a member that disappears earlier has crashed. A member signals that its command succeeded by rewriting
+// its own znode, which increments the version.
 const verdictSucceeded = recipelayout.ReadySucceeded // any other verdict describes the first failure
 
 // EnterHalting is like [Enter], but the member fails fast. If any member's command fails, or another halting
@@ -52,7 +53,8 @@ func (m *Member) watchVerdict(ctx context.Context) (_ context.Context, stop func
 	if !m.halts() {
 		return ctx, func() { end(nil) }
 	}
-	// A member that dies before this read goes unnoticed, so the read comes before the command.
+	// List the peers before the command starts, because a peer that crashes before this read is never
+	// noticed.
 	err := retryWhileUnreachable(ctx, func() (err error) {
 		m.peers.names, _, err = m.haltingMembers(ctx)
 		return err
@@ -80,9 +82,10 @@ func retryWhileUnreachable(ctx context.Context, f func() error) error {
 
 // readMembers returns the members' znodes by name, and the highest czxid that belongs to the round.
 //
-// A halting member from an older zooctl release may have arrived without being seen by the process that
-// opened the barrier. It would mistake the withdrawal of a surplus member for a crash. In that case the round
-// therefore includes everyone who arrived before the opening. The older member keeps its znode until the
+// That czxid is normally m.admittedZxid. The exception is a halting member from an older zooctl release that
+// arrived just before the barrier opened. It assumes that every process that arrived before the opening is in
+// the round, and would report a crash if one of them withdrew to wait for the next round. If there is such a
+// member, the round is therefore extended to m.openedZxid. The older member keeps its znode until the
 // verdict, so all members reach the same conclusion.
 func (m *Member) readMembers(ctx context.Context) (all map[string]ops.Found, admitted int64, err error) {
 	names, _, err := m.c.Children(ctx, m.path)
@@ -173,13 +176,14 @@ func (m *Member) failureVerdict(o runner.Outcome, interrupted bool) string {
 	switch {
 	case o.Code != 0:
 		return fmt.Sprintf("the command of %s has failed with exit code %d", displayName(m.id), o.Code)
-	case interrupted: // exit code 0 then only indicates a clean shutdown
+	case interrupted: // an interrupted command that exits with 0 has not necessarily finished its work
 		return fmt.Sprintf("the command of %s was interrupted", displayName(m.id))
 	}
 	return ""
 }
 
-// report publishes the command's result to the halting members. It is safe to retry.
+// publishResult makes the command's result visible to the halting members. failure is "" if the command
+// succeeded. The last halting member to succeed writes the verdict. publishResult is safe to retry.
 func (m *Member) report(ctx context.Context, failure string) error {
 	if failure != "" {
 		return m.writeVerdict(ctx, failure)
@@ -196,8 +200,8 @@ func (m *Member) report(ctx context.Context, failure string) error {
 	return m.writeVerdict(ctx, verdictSucceeded)
 }
 
-// reportEnd publishes the command's result. A halting member then waits for the verdict, which cancels the
-// round context.
+// publishAndAwaitVerdict publishes the command's result. A halting member then waits until round, the context
+// from watchVerdict, is canceled, and returns an error unless the round succeeded.
 func (m *Member) reportEnd(ctx, round context.Context, failure string) error {
 	err := retryWhileUnreachable(ctx, func() error { return m.report(ctx, failure) })
 	if !m.halts() {

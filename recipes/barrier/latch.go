@@ -18,7 +18,7 @@ import (
 // ErrNoLatch means that the znode is not a latch.
 var ErrNoLatch = errtext.New(recipes.ErrBadData, "the znode is not a latch")
 
-// Latch is the state of a countdown latch.
+// Latch is the state of a countdown latch, which opens after N calls to [Hit] with distinct IDs.
 type Latch struct {
 	Path string `json:"path" yaml:"path"`
 	N    int    `json:"n" yaml:"n"`       // number of hits required to open the latch
@@ -44,7 +44,7 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	latch := c.Recipe(path)
 	mayHaveCounted := false
 	err := reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
-		// The data of the parent is the only sign that it is a latch.
+		// Read the znode first, because only its data shows whether it is a latch.
 		if _, err := l.read(ctx, c); err != nil {
 			return false, nil, err
 		}
@@ -66,8 +66,8 @@ func Hit(ctx context.Context, c *ops.Conn, path, id string) (Latch, error) {
 	return l, err
 }
 
-// recheckPeriod is the time after which PassLatch counts the hits again without an event: the
-// process with the last hit may have been killed before it could open the latch.
+// recheckPeriod is the interval, before jitter, at which PassLatch recounts the hits even without a watch
+// event. The process that made the last hit may have been killed before it could open the latch.
 const recheckPeriod = 10 * time.Second
 
 // PassLatch blocks until the latch at path is open, even if the latch does not exist yet. If try is set, it
@@ -100,7 +100,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 		case missing && w.czxid == 0:
 			return false, change, nil // the latch does not exist yet
 		case len(change) > 0:
-			return false, change, nil // it has opened meanwhile
+			return false, change, nil // the watch has already fired, so handle its event first
 		case missing, err == nil && w.wasRecreated(stat):
 			return false, nil, errLatchDeleted
 		}
@@ -117,7 +117,7 @@ func (w *Waiter) PassLatch(ctx context.Context, c *ops.Conn, try bool) error {
 	}
 }
 
-// read reads the number of hits that open the latch.
+// readRequiredHits reads l.N from the latch's znode.
 func (l *Latch) read(ctx context.Context, c *ops.Conn) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, l.Path)
 	if err != nil {

@@ -35,9 +35,9 @@ type Meeting struct {
 	n    int
 
 	guid             string // unique ID embedded in the name of this process's znode
-	node             string // the path of the znode; "" if it is not known to exist
-	sequence         int64  // the sequence number of the znode; -1 without one
-	parentCzxid      int64  // identifies the incarnation of the parent znode
+	node             string // path of this process's znode; "" if it is not known to exist
+	sequence         int64  // sequence number of this process's znode; -1 if it has none
+	parentCzxid      int64  // czxid of the barrier's znode, to detect that it was recreated
 	lastAtArrival    int64  // the last admitted sequence number when this process arrived
 	versionAtArrival int32  // the parent's version when this process arrived
 	unackedSession   int64  // ID of the session whose create request got no reply, or 0
@@ -96,7 +96,8 @@ func (m *Meeting) join(ctx context.Context, c *ops.Conn) error {
 	}
 }
 
-// watchNode watches the znode of this process, if there is one.
+// watchNode sets *deleted to a watch on this process's znode, unless the watch is already set or the current
+// session owns no such znode.
 func (m *Meeting) watchNode(ctx context.Context, c *ops.Conn, deleted *<-chan ops.Event) error {
 	if err := m.findUnacknowledged(ctx, c); err != nil || *deleted != nil || m.node == "" {
 		return err
@@ -142,7 +143,7 @@ func (m *Meeting) readState(ctx context.Context, c *ops.Conn, deleted <-chan ops
 	if errors.Is(err, ops.ErrNoNode) && len(deleted) == 0 {
 		return false, nil, m.createParent(ctx, c)
 	}
-	if len(deleted) > 0 { // handle the pending event first; it precedes the state just read
+	if len(deleted) > 0 { // this process's znode may have been deleted before the read; return a channel that never fires, so that the caller handles that event
 		return false, make(chan ops.Event), nil
 	}
 	if err != nil {
@@ -174,7 +175,8 @@ func (m *Meeting) createParent(ctx context.Context, c *ops.Conn) error {
 var errMayBeCounted = errtext.New(ops.ErrOutcomeUnknown, "the session ended before the servers had confirmed the arrival, and the barrier has opened since: this process may have been counted")
 
 // arrive creates this process's znode, unless an earlier znode of the process was already admitted. If the
-// new znode completes a round, arrive opens the round.
+// new znode completes a round, arrive opens the round. n is the stored barrier size, and last is the highest
+// sequence number admitted so far.
 func (m *Meeting) arrive(ctx context.Context, recipe *ops.Recipe, n int, last int64, parent ops.Stat) (admitted bool, err error) {
 	c := recipe.Conn
 	switch {
@@ -238,7 +240,7 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 	if err != nil && !errors.Is(err, ops.ErrNoNode) {
 		return err
 	}
-	slices.Sort(names) // if there are two, the first one counts
+	slices.Sort(names) // if a retry created a duplicate, use the lower sequence number
 	for _, name := range names {
 		if strings.HasPrefix(name, m.guid) {
 			return m.setNode(ops.Join(m.path, name))
@@ -250,7 +252,7 @@ func (m *Meeting) findUnacknowledged(ctx context.Context, c *ops.Conn) error {
 func (m *Meeting) setNode(node string) error {
 	m.node, m.unackedSession = node, 0
 	number, ok := recipelayout.MeetingNumber(ops.Base(node))
-	if !ok || number == math.MaxInt32 { // Apache ZooKeeper gives the last number again and again
+	if !ok || number == math.MaxInt32 { // once the counter is exhausted, Apache ZooKeeper keeps assigning MaxInt32
 		return errOther(m.path, "the sequence numbers under this path are used up; delete it while no process waits")
 	}
 	m.sequence = number
@@ -267,13 +269,13 @@ func (m *Meeting) open(ctx context.Context, c *ops.Recipe, n int, last int64, ve
 	switch round := countable(waiting, n); {
 	case n != m.n && len(round) > 0:
 		return false, nil, errSizeMismatch(m.path, n, m.n)
-	case n != m.n: // no process waits for the old n, so it can change
+	case n != m.n: // no process is waiting with the stored barrier size, so replace it
 		if _, err = c.Set(ctx, m.path, recipelayout.FormatMeeting(m.n, last), version); isConflict(err) {
 			err = nil
 		}
 		return false, nil, err
 	case len(round) < n:
-		return false, change, nil // some of the znodes belong to an earlier round
+		return false, change, nil // too few of the children count; some may belong to an earlier round
 	}
 	admitted, err := m.openIfComplete(ctx, c, waiting, last, version)
 	return admitted, nil, err
@@ -293,6 +295,8 @@ func (m *Meeting) openIfComplete(ctx context.Context, c *ops.Recipe, waiting []a
 	return err == nil && slices.ContainsFunc(round, func(a arrival) bool { return a.name == ops.Base(m.node) }), err
 }
 
+// admitRound commits the transaction that admits the processes in round. It stores the new last admitted
+// sequence number and records any skipped numbers.
 func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round []arrival, last int64, version int32) error {
 	txn := append(admitOps(m.path, waiting, round), ops.SetOp(m.path, recipelayout.FormatMeeting(m.n, round[m.n-1].order), version))
 	if gaps := gapsBefore(round, last); len(gaps) > 0 {
@@ -300,7 +304,7 @@ func (m *Meeting) admitRound(ctx context.Context, c *ops.Recipe, waiting, round 
 		if err == nil {
 			_, err = c.Beside(missedPath(m.path)).Multi(ctx, append(txn, record))
 		}
-		if !errors.Is(err, ops.ErrNoAuth) { // skip the record rather than require permissions outside the barrier
+		if !errors.Is(err, ops.ErrNoAuth) { // without permission to write the gap record (see missed.go), open the round without it
 			return err
 		}
 	}
@@ -320,7 +324,8 @@ func (m *Meeting) withdraw(ctx context.Context, c *ops.Conn) (admitted bool, err
 	return admitted, cmp.Or(err, failed)
 }
 
-// deleteNode sends the requests of withdraw.
+// deleteNode deletes this process's znode, and then checks whether a round admitted the process before the
+// deletion.
 func (m *Meeting) deleteNode(ctx context.Context, c *ops.Conn) (admitted bool, err error) {
 	retryable := func(err error) bool { return ops.Unanswered(err) && !errors.Is(err, errMayBeCounted) }
 	err = ops.Retry(ctx, retryable, func() (err error) {
@@ -354,7 +359,8 @@ func parseState(path string, data []byte) (n int, last int64, err error) {
 	return n, last, nil
 }
 
-// waiters returns the znodes with sequence numbers above last, in their order.
+// readWaiters returns the waiting processes in arrival order. last is the highest sequence number that has
+// already been admitted.
 func (m *Meeting) waiters(ctx context.Context, c *ops.Conn, last int64) ([]arrival, error) {
 	names, _, err := c.Children(ctx, m.path)
 	if errors.Is(err, ops.ErrNoNode) {

@@ -13,20 +13,23 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// After losing its session, a process cannot infer from its sequence number alone whether it was counted,
-// because a round skips the numbers of processes that have left. A round therefore records the numbers that
-// it skips. The record is stored in a sibling of the barrier's znode. A child would count as a member of a
-// double barrier and would prevent deleting the path, and older zooctl releases reject extra data in the
-// barrier's own znode.
+// A [Meeting] admits processes in groups called rounds, and stores only the highest admitted sequence number.
+// A process that lost its session cannot infer from that number whether it was counted, because a round skips
+// the numbers of processes whose znodes are gone. Each round therefore adds the numbers that it skips to a
+// gap record.
+//
+// The gap record is a sibling of the barrier's znode. A child would count as a member of a double barrier and
+// would prevent deleting the path, and older zooctl releases reject extra data in the barrier's own znode.
 
 // gap is an inclusive range of skipped sequence numbers.
 type gap struct{ first, last int64 }
 
-// maxGaps limits the size of the record. The oldest gaps are merged, so a process that was disconnected for
-// that long considers itself skipped and waits again.
+// maxGaps limits the size of the gap record. Beyond it, the oldest gaps are merged into one range. A process
+// that reconnects and finds its number in that range considers itself skipped and waits again.
 const maxGaps = 500
 
-// gapsBefore returns the numbers after last that a round skips.
+// skippedByRound returns the sequence numbers that round skips. last is the highest sequence number that
+// was admitted before this round.
 func gapsBefore(round []arrival, last int64) (gaps []gap) {
 	for _, a := range round {
 		if a.order > last+1 {
@@ -39,7 +42,8 @@ func gapsBefore(round []arrival, last int64) (gaps []gap) {
 
 func missedPath(path string) string { return path + recipelayout.MeetingMissedSuffix }
 
-// parseMissed returns the gaps in a record, and the czxid of the barrier that they belong to.
+// parseGapRecord returns the czxid of the barrier that a gap record belongs to, and the gaps. ok is false if
+// data is not a gap record.
 func parseMissed(data []byte) (created int64, gaps []gap, ok bool) {
 	head, rest, _ := strings.Cut(string(data), "\n")
 	created, err := strconv.ParseInt(head, 10, 64)
@@ -105,11 +109,11 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
 
 // wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and
-// the barrier has advanced to or past its sequence number. n, last and version describe the barrier's current
-// state.
+// the barrier has advanced to or past its sequence number. n, last and version describe the barrier's
+// current state.
 func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64, version int32) (bool, error) {
 	gaps, _, err := m.readGaps(ctx, c)
-	if errors.Is(err, ops.ErrNoAuth) { // the rounds could not record their gaps either
+	if errors.Is(err, ops.ErrNoAuth) { // treat an unreadable record as empty; the check below detects unrecorded gaps
 		err = nil
 	}
 	if err != nil || skippedIn(gaps, m.sequence, m.sequence) > 0 {
@@ -118,13 +122,13 @@ func (m *Meeting) wasCounted(ctx context.Context, c *ops.Conn, n int, last int64
 	// Each round writes the parent once and admits n sequence numbers. If the barrier has advanced further
 	// than the rounds and recorded gaps explain, some round did not record its gaps.
 	passed, rounds := last-m.lastAtArrival-skippedIn(gaps, m.lastAtArrival+1, last), int64(version-m.versionAtArrival)
-	if m.sequence != last && passed > rounds*int64(max(n, m.n)) { // passed can be smaller if a write only changed n
+	if m.sequence != last && passed > rounds*int64(max(n, m.n)) { // not an equality check, because a write that only changed n also counts in rounds
 		return false, errMayBeSkipped
 	}
 	return true, nil
 }
 
-// skippedIn returns how many of the numbers from first to last are in gaps.
+// countSkipped returns how many sequence numbers in the given inclusive range fall into gaps.
 func skippedIn(gaps []gap, first, last int64) (count int64) {
 	for _, g := range gaps {
 		count += max(0, min(g.last, last)-max(g.first, first)+1)

@@ -16,12 +16,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// admittedMark starts the line in the ready znode's data that gives the highest czxid admitted to the round.
-// The line is needed because more than n members may be waiting when a double barrier opens. Other libraries
-// do not write it, and admit all members.
+// A double barrier is opened by creating its "ready" child. More than n members may be waiting at that
+// moment, so the ready znode's data has a line that gives the highest czxid admitted to the round.
+// admittedPrefix starts that line. Other libraries do not write it, and admit all members.
 const admittedMark = recipelayout.ReadyAdmits
 
-// readyData returns the data of the ready znode with a verdict, which may be "".
+// formatReady returns the data of the ready znode. verdict is the round's outcome (see halt.go), or "" if
+// there is none yet. admitted is the highest czxid in the round.
 func readyData(verdict string, admitted int64) []byte {
 	return fmt.Appendf(nil, "%s\n%s%d", verdict, admittedMark, admitted)
 }
@@ -41,7 +42,7 @@ func parseReady(data []byte, stat ops.Stat) (verdict string, admitted int64) {
 func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 	var own ops.Stat
 	var deleted <-chan ops.Event
-	created := false // ready was created after the member's znode
+	created := false // whether a watch has reported the creation of the ready znode
 	for {
 		var change <-chan ops.Event
 		var opened bool
@@ -54,7 +55,7 @@ func (m *Member) awaitOpening(ctx context.Context) (in bool, err error) {
 		switch {
 		case errors.Is(err, ops.ErrNoNode):
 			return false, nil
-		case len(deleted) > 0: // the opening may have deleted the znode
+		case len(deleted) > 0: // the transaction that opened the barrier may have deleted this member's znode
 			deleted = nil
 			continue
 		case opened:
@@ -106,9 +107,9 @@ func (m *Member) readOpening(ctx context.Context, own ops.Stat, created bool) (o
 // traffic.
 const maxAlwaysListed = 64
 
-// open opens the barrier if it has n members at that moment. It returns change if the member has to
-// wait for it, and nil if the state has to be read again. The member that opens the barrier learns
-// of the opening from change, as the others do.
+// tryOpen opens the barrier if n members are waiting. change is the caller's watch on the ready znode.
+// tryOpen returns that watch if the caller should wait on it, or nil if the state must be reread. Even the
+// member that opens the barrier waits for the watch event, as the others do.
 func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.Event, error) {
 	data, parent, err := m.c.Get(ctx, m.path)
 	if count := int(parent.NumChildren); err != nil || (count < m.n && (count == 1 || count > maxAlwaysListed)) {
@@ -137,7 +138,7 @@ func (m *Member) open(ctx context.Context, change <-chan ops.Event) (<-chan ops.
 		_, err = m.c.Recipe(m.path).Multi(ctx, txn)
 	}
 	if isConflict(err) {
-		return nil, nil // a member has left; there may still be n without it
+		return nil, nil // lost a race with another member; reread, since n members may still be waiting
 	}
 	return change, err
 }
@@ -161,7 +162,7 @@ func (m *Member) arrivals(ctx context.Context) ([]arrival, error) {
 	for i, f := range found {
 		all[i].order = f.Stat.Czxid
 	}
-	all = slices.DeleteFunc(all, func(a arrival) bool { return a.order == 0 }) // it has left
+	all = slices.DeleteFunc(all, func(a arrival) bool { return a.order == 0 }) // drop members that left after the listing
 	slices.SortFunc(all, byOrder)
 	return all, err
 }

@@ -40,7 +40,7 @@ func (m *Member) Run(ctx context.Context, cmd runner.Command, timeout time.Durat
 	held := lease.Keep(m.c, m.node, 0)
 	o, err := runner.Run(round, cmd, held)
 	held.Stop()
-	if errors.Is(err, ops.ErrSessionExpired) && m.halts() { // the caller must not enter again
+	if errors.Is(err, ops.ErrSessionExpired) && m.halts() { // report the loss in the Outcome, because this error would make the caller re-enter the barrier
 		o.Lost, o.LostErr = true, err
 		return o, nil
 	}

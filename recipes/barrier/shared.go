@@ -37,6 +37,7 @@ func isConflict(err error) bool {
 	return false
 }
 
+// pathConflictError returns an error for path that has the formatted message and matches [ErrOther].
 func errOther(path, format string, args ...any) error {
 	return &ops.Error{Op: "barrier", Path: path, Err: errtext.New(ErrOther, format, args...)}
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Counter is a value in a znode. It may be used by several goroutines.
+// Counter is an integer stored in a znode. It is safe for concurrent use.
 type Counter struct {
 	c      *ops.Conn
 	path   string
 	format Format
 }
 
-// New returns the counter at path; the format "" is Text. It sends no request.
+// New returns a handle for the counter at path. An empty format means [Text]. New sends no request.
 func New(c *ops.Conn, path string, format Format) *Counter {
 	return &Counter{c: c, path: path, format: cmp.Or(format, Text)}
 }
@@ -129,8 +129,8 @@ func (k *Counter) Swap(ctx context.Context, old, v int64) (now int64, swapped bo
 	}
 }
 
-// create creates the znode with the value 0. Another client that creates it at the same time
-// writes the same value.
+// create creates the znode with the value 0. It returns nil if the znode already exists or the request should
+// be retried, because the caller rereads the znode anyway.
 func (k *Counter) create(ctx context.Context) error {
 	zero, err := k.format.Encode(0)
 	if err != nil {
@@ -170,8 +170,9 @@ func (k *Counter) compareAndSet(ctx context.Context, v int64, version int32) (do
 
 // write sets the data if the znode has the given version.
 //
-// Versions wrap around to negative numbers, and a request with version -1 replaces any version.
-// So write never leaves a znode at version -1: it skips it with two writes in one transaction.
+// A znode's version eventually wraps around to negative numbers. Compare-and-set is impossible at version -1,
+// because ZooKeeper treats -1 as "any version". At version -2, write therefore sets the data twice in one
+// transaction, which advances the version to 0.
 func (k *Counter) write(ctx context.Context, data []byte, version int32) error {
 	set := ops.SetOp(k.path, data, version)
 	switch version {

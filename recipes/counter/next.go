@@ -25,8 +25,9 @@ func Next(ctx context.Context, c *ops.Conn, path string) (uint32, error) {
 	}
 }
 
-// touch increments the version of the empty znode. It writes null data, which signals to a backup that the
-// version matters even if the znode has children.
+// incrementVersion increments the version of the znode at path, which must have no data, and creates the
+// znode if necessary. It writes null instead of empty data. Package backup takes that as a sign that the
+// version is a counter and must be preserved, even if the znode has children.
 func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	data, stat, err := c.Get(ctx, path)
 	if err == nil {
@@ -35,7 +36,7 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 	if errors.Is(err, ops.ErrNoNode) {
 		_, err = c.Recipe(path).Create(ctx, path, nil, ops.CreateOptions{Parents: true})
 		if errors.Is(err, ops.ErrNodeExists) {
-			return touch(ctx, c, path) // a lock may have created it
+			return touch(ctx, c, path) // start over: a lock may have created the znode as a container
 		}
 	}
 	if err != nil {

@@ -22,10 +22,10 @@ var ErrResign = errors.New("asked to resign")
 type Leader struct {
 	ID    string `json:"id"`
 	Fence int64  `json:"fence"` // the fencing token; see [recipes.Held.Fence]
-	Node  string `json:"node"`  // the path of its znode
+	Node  string `json:"node"`  // the path of the leader's znode
 }
 
-// Current returns the leader at path at the time of the call, or nil.
+// Current returns the current leader of the election at path, or nil if there are no candidates.
 func Current(ctx context.Context, c *ops.Conn, path string) (*Leader, error) {
 	names, err := c.FreshChildren(ctx, path)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -42,7 +42,7 @@ func Current(ctx context.Context, c *ops.Conn, path string) (*Leader, error) {
 		node := ops.Join(path, name)
 		data, stat, err := c.Get(ctx, node)
 		if errors.Is(err, ops.ErrNoNode) {
-			continue // the next one leads now
+			continue // this candidate has just left, so the next one is the leader
 		}
 		if err != nil {
 			return nil, err
@@ -152,7 +152,7 @@ func Term(ctx context.Context, c *ops.Conn, node string) (context.Context, func(
 		})
 		if err == nil {
 			end(ErrResign)
-			_, _ = c.Set(listening, node, []byte(idOf(data)), stat.Version) // acknowledge, or the requester may delete the znode
+			_, _ = c.Set(listening, node, []byte(idOf(data)), stat.Version) // acknowledge the request, so that Resign does not forcibly delete the znode
 		}
 	}()
 	return term, func() {

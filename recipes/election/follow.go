@@ -50,14 +50,14 @@ func withSync(dial watch.Dial, path string) watch.Dial {
 			return nil, err
 		}
 		if err := c.Sync(ctx, path); err != nil {
-			_ = c.Close() // the caller dials again
+			_ = c.Close() // the session is not returned, so close it here
 			return nil, err
 		}
 		return c, nil
 	}
 }
 
-// leader returns the first candidate among the known children of path.
+// cachedLeader returns the leader at path according to w's cached znodes, or nil if there are no candidates.
 func leader(w *watch.Watcher, path string) (*Leader, error) {
 	var names []string
 	for z := range w.All() {
@@ -69,7 +69,7 @@ func leader(w *watch.Watcher, path string) (*Leader, error) {
 	if err != nil || len(names) == 0 {
 		return nil, err
 	}
-	z, _ := w.Get(ops.Join(path, names[0])) // w has listed it
+	z, _ := w.Get(ops.Join(path, names[0])) // always found, because the name came from w.All
 	return newLeader(z.Path, z.Data, z.Stat), nil
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// Change is a member that has joined, left, or changed its data.
+// Change reports that a member has joined, left, or changed its data.
 type Change struct {
 	Time time.Time
 	Kind watch.Kind // [watch.Created], [watch.Deleted] or [watch.Changed]

@@ -13,8 +13,8 @@ import (
 // Entry is a member of a group.
 type Entry struct {
 	ID    string
-	Data  []byte    // only if requested
-	Since time.Time // only if requested
+	Data  []byte    // the member's znode data; [List] sets it only if long is true
+	Since time.Time // when the member joined; [List] sets it only if long is true
 }
 
 // List returns the members of the group at path, sorted by ID. If long is set, it also fills in Data and
@@ -43,7 +43,7 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	present := all[:0]
 	for i, f := range found {
 		switch {
-		case errors.Is(f.Err, ops.ErrNoNode): // it has left in between
+		case errors.Is(f.Err, ops.ErrNoNode): // the member left after the listing
 		case f.Err != nil:
 			return nil, &ops.Error{Op: "get", Path: paths[i], Err: f.Err}
 		default:
@@ -53,15 +53,15 @@ func List(ctx context.Context, c *ops.Conn, path string, long bool) ([]Entry, er
 	return present, nil
 }
 
-// Gather waits until the group at path has at least n members, and returns their number. With try it
-// returns [recipes.ErrBusy] instead of waiting.
+// Gather blocks until the group at path has at least n members, and returns the member count. If try is set,
+// it fails with [recipes.ErrBusy] instead of blocking.
 func Gather(ctx context.Context, c *ops.Conn, path string, n int, try bool) (count int, err error) {
 	err = reread.Until(ctx, try, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := c.ChildrenW(ctx, path)
 		if errors.Is(err, ops.ErrNoNode) { // no member has joined yet
 			_, present, made, err := c.ExistsW(ctx, path)
 			if present {
-				made = nil // look again at once
+				made = nil // the path has just been created; a nil watch makes Until reread immediately
 			}
 			return false, made, err
 		}

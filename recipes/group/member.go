@@ -16,18 +16,18 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/reread"
 )
 
-// Member is a member of a group.
+// Member configures this process's membership in a group. Call [Member.Stay] to join.
 type Member struct {
 	ID     string // defaults to "host:pid"
 	Data   []byte
 	Unique bool // fail with [recipes.ErrBusy] if another member has this ID, instead of waiting until it has left
 
 	Health func(context.Context) error // optional health check; the member is in the group only while it returns nil
-	Every  time.Duration               // interval between two calls of Health; 0 is 10 seconds
+	Every  time.Duration               // interval between health checks; 0 means 10 seconds
 
 	Joined func(*ops.Conn) // called whenever the member has joined; may be nil
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
@@ -107,7 +107,8 @@ func (m *Member) awaitHealthy(ctx context.Context, starting bool) error {
 	return nil
 }
 
-// join creates the znode. If another one has the same name, it first waits until that is deleted.
+// join creates the member's znode. If another session owns a znode with that name, join waits until it is
+// deleted, or fails if m.Unique is set.
 func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 	warned := false
 	err := reread.Until(ctx, m.Unique, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
@@ -122,7 +123,7 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 		case err != nil:
 			return false, nil, err
 		case stat.EphemeralOwner == c.SessionID():
-			return true, nil, nil // created by an earlier request without an answer
+			return true, nil, nil // created by an earlier request whose reply was lost
 		case stat.EphemeralOwner == 0:
 			return false, nil, &ops.Error{Op: "join", Path: node, Err: errNotMember}
 		}
@@ -138,7 +139,8 @@ func (m *Member) join(ctx context.Context, c *ops.Conn, node string) error {
 	return err
 }
 
-// watch returns when another client has deleted the znode, or the member is not healthy.
+// monitor blocks until another client deletes the member's znode or the health check fails. After a failed
+// check, it deletes the znode itself.
 func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	for {
 		_, stat, change, err := c.GetW(ctx, node)
@@ -157,7 +159,7 @@ func (m *Member) watch(ctx context.Context, c *ops.Conn, node string) error {
 	}
 }
 
-// watchWhileHealthy returns when the znode has changed, or the member is not healthy.
+// watchWhileHealthy runs the periodic health check until the watch fires or a check fails.
 func (m *Member) watchWhileHealthy(ctx context.Context, change <-chan ops.Event) (healthy bool, err error) {
 	var tick <-chan time.Time
 	if m.Health != nil {
@@ -195,8 +197,8 @@ func (m *Member) leave(ctx context.Context, c *ops.Conn, node string) {
 }
 
 // Presence is the lease for a command that runs while its process is a group member. It is never lost, since
-// a group is not a lock. It exposes the session so that [runner.Run] starts a watchdog, which removes the
-// member if this program is killed.
+// a group is not a lock. It exposes the session so that [runner.Run] starts a watchdog process. If this
+// program is killed, the watchdog closes the session, which removes the member.
 //
 // [runner.Run]: https://pkg.go.dev/github.com/zooctl/zooctl/recipes/runner#Run
 type Presence struct{ Session *ops.Conn }

@@ -84,7 +84,7 @@ func Check(file string) error {
 // instead.
 func readDeadline(f *os.File) (int64, error) {
 	status := make([]byte, statusSize)
-	n, _ := f.ReadAt(status, 0) // a short file has no deadline
+	n, _ := f.ReadAt(status, 0) // a failed read is reported as a lost lock below
 	text := strings.TrimSpace(string(status[:n]))
 	deadline, err := strconv.ParseInt(text, 10, 64)
 	if err != nil {
@@ -106,6 +106,7 @@ func checkHolder(f *os.File) error {
 	return nil
 }
 
+// isHolderRunning reports whether the holder process still has its exclusive flock on the lock file.
 func holderRuns(f *os.File) bool {
 	return unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil
 }
@@ -124,7 +125,7 @@ func Release(ctx context.Context, file string) error {
 	}
 	lost := checkHolder(f)
 	if holderRuns(f) { // otherwise the PID may have been reused
-		_ = writeRequest(file) // if this fails, the holder detects the blocked Flock below instead
+		_ = writeRequest(file) // if this fails, the holder treats the blocked Flock call below as the request
 		_ = unix.Kill(h.PID, unix.SIGTERM)
 	}
 	ended := make(chan struct{})

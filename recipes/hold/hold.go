@@ -21,10 +21,11 @@ const EnvHold = "ZOOCTL_HOLD"
 // ErrLost means that a script has lost its lock.
 var ErrLost = errtext.New(ops.ErrSessionExpired, "the lock is lost")
 
-// Holder describes the holder process and its lock. It is the immutable part of a lock file.
+// Holder describes the background process that holds a lock, and that lock. It is stored in the lock file and
+// never changes.
 type Holder struct {
-	PID   int    `json:"pid"` // the holder's process ID
-	Path  string `json:"path"`
-	Node  string `json:"node"`
-	Fence int64  `json:"fence"`
+	PID   int    `json:"pid"`   // the holder's process ID
+	Path  string `json:"path"`  // the lock path
+	Node  string `json:"node"`  // the path of the holder's lock znode
+	Fence int64  `json:"fence"` // the fencing token
 }

@@ -18,9 +18,9 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// Keep holds a lock until ctx is done, and then releases it. It calls begun with the name of the lock file to
-// pass to [Check], and calls lost if the lock is lost. The file exists until ctx is done, even after a loss,
-// so that the script can still check it.
+// Keep holds a lock until ctx is done, and then releases it. It creates a local lock file and calls onReady
+// with the file's name, which other processes can pass to [Check]. It calls lost if the lock is lost. The
+// file exists until ctx is done, even after a loss, so that the script can still check it.
 func Keep(ctx context.Context, held *recipes.Held, begun func(file string) error, lost func()) error {
 	return keep(ctx, held, func(f *os.File) error { return begun(f.Name()) }, lost)
 }
@@ -83,7 +83,7 @@ func keep(ctx context.Context, held *recipes.Held, begun func(*os.File) error, l
 		case <-ctx.Done():
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 			defer cancel()
-			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // deleted since the last heartbeat
+			if err := held.Conn().Confirm(ctx, held.Nodes()...); errors.Is(err, ops.ErrNoNode) { // the lock znode was deleted after the last heartbeat
 				_ = writeStatus(f, lease.ErrDeleted.Error())
 			}
 			return held.Release(ctx)

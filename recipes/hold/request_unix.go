@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// requestLine is appended to the lock file to request a release. The holder cannot treat SIGTERM alone as a
-// request, because systemd sends it to every process in a unit that it stops. The SIGTERM from [Release] only
-// prompts the holder to look for this line. Older zooctl versions append nothing, so the holder also accepts
-// a process that is waiting for the file's flock as a request.
+// releaseRequest is the line that [Release] appends to the lock file to ask the holder, the background
+// process that keeps the lock, to release it. The holder cannot treat SIGTERM alone as a request, because
+// systemd sends it to every process in a unit that it stops. The SIGTERM from Release only prompts the holder
+// to look for this line. Older zooctl versions append nothing, so the holder also accepts a process that is
+// waiting for the file's flock as a request.
 const requestLine = "\nrelease\n"
 
 // After a SIGTERM, the holder polls for a request with exponential backoff, because the sender starts waiting

@@ -23,12 +23,14 @@ type heartbeat struct {
 	beat   chan struct{} // closed after the next acknowledged heartbeat
 }
 
+// heartbeats holds the running heartbeat of each session. All leases of a session share one heartbeat.
 var heartbeats = struct {
 	mu  sync.Mutex
 	all map[session]*heartbeat
 }{all: make(map[session]*heartbeat)}
 
-// join adds a lease to the heartbeat of its session. The first lease starts it.
+// joinHeartbeat adds a lease to its session's heartbeat, and starts the heartbeat if this is the session's
+// first lease.
 func join(l *Lease) *heartbeat {
 	heartbeats.mu.Lock()
 	defer heartbeats.mu.Unlock()
@@ -37,7 +39,7 @@ func join(l *Lease) *heartbeat {
 		ctx, stop := context.WithCancel(context.Background())
 		h = &heartbeat{c: l.c, stop: stop, done: make(chan struct{}), leases: make(map[*Lease]bool), beat: make(chan struct{})}
 		heartbeats.all[l.c] = h
-		go h.run(ctx) // the last leave waits for it
+		go h.run(ctx) // runs until leave removes the last lease
 	}
 	h.leases[l] = true
 	return h
@@ -72,14 +74,14 @@ func (h *heartbeat) announceBeat() {
 	h.beat = make(chan struct{})
 }
 
-// current returns the leases.
+// currentLeases returns a snapshot of the leases that the heartbeat renews.
 func (h *heartbeat) current() []*Lease {
 	heartbeats.mu.Lock()
 	defer heartbeats.mu.Unlock()
 	return slices.Collect(maps.Keys(h.leases))
 }
 
-// run sends heartbeats until ctx ends.
+// run sends heartbeats until ctx is done or the session has ended.
 func (h *heartbeat) run(ctx context.Context) {
 	defer close(h.done)
 	replyTimeout := leasetime.Budget{Timeout: h.c.SessionTimeout()}.ReplyTimeout()
@@ -99,7 +101,7 @@ func (h *heartbeat) run(ctx context.Context) {
 			pause = max(h.c.ConfirmIn(), ops.RetryPause)
 		case ctx.Err() != nil, h.c.Err() != nil:
 			return
-		case timedOut: // the server is silent, or has lost the quorum
+		case timedOut: // the server is unresponsive or has lost its quorum, so reconnect to the next one
 			h.c.Cut()
 			limit = 2 * replyTimeout // allow more time, in case all servers are merely slow
 		case !ops.Unanswered(err):
@@ -121,10 +123,11 @@ func (h *heartbeat) awaitConnected(ctx context.Context) bool {
 	return true
 }
 
-// maxChecks is the number of znodes in one transaction. It keeps a heartbeat far below jute.maxbuffer.
+// maxChecks is the maximum number of znodes checked in one transaction. It keeps a heartbeat far below
+// jute.maxbuffer.
 const maxChecks = 500
 
-// confirm checks the znodes of the leases.
+// confirm sends one heartbeat, in which a quorum checks that the znodes of the leases still exist.
 func (h *heartbeat) confirm(ctx context.Context, leases []*Lease) error {
 	var nodes []string
 	for _, l := range leases {

@@ -45,17 +45,17 @@ type Lease struct {
 	c             session
 	heartbeat     *heartbeat
 	nodes         []string
-	usableTimeout time.Duration // the session timeout minus a safety margin
+	usableTimeout time.Duration // the session timeout minus a safety margin; see Keep
 	grace         atomic.Int64  // the requested grace period, in nanoseconds
 
 	stop  context.CancelFunc
-	ended <-chan struct{} // closed by Stop, and after the loss
+	ended <-chan struct{} // closed when the lease is stopped or lost
 	wg    sync.WaitGroup
 	lost  chan struct{}
 
 	mu      sync.Mutex
 	err     error
-	armed   bool // whether a lack of acknowledgments can cause the lease to be lost
+	armed   bool // missing acknowledgments can cause a loss; false until the lease first has its full margin
 	stopped bool // Stop was called, so an in-flight heartbeat must not report a loss
 	waiters int  // number of Ready calls in progress
 	ready   bool // Ready has succeeded, so a command may be running
@@ -89,7 +89,7 @@ func (l *Lease) Node() string { return l.nodes[0] }
 // Nodes returns the paths of all znodes.
 func (l *Lease) Nodes() []string { return slices.Clone(l.nodes) }
 
-// Conn returns the session of the znode.
+// Conn returns the session that owns the znodes.
 func (l *Lease) Conn() *ops.Conn {
 	c, _ := l.c.(*ops.Conn)
 	return c
@@ -108,14 +108,14 @@ func (l *Lease) Grace() time.Duration {
 	return max(min(time.Duration(l.grace.Load()), l.usableTimeout-l.c.SuspectAfter()), 0)
 }
 
-// lossThreshold returns the part of the session timeout after which the lease counts as lost.
+// lossThreshold returns the value of [ops.Conn.Elapsed] at which the lease counts as lost.
 func (l *Lease) lossThreshold() time.Duration { return l.usableTimeout - l.Grace() }
 
 // Lost is closed when the lease is lost: the session has ended, the znode is deleted, or the session
 // may expire soon. It stays open after Stop. A lost lease stays lost, even if the znode still exists.
 func (l *Lease) Lost() <-chan struct{} { return l.lost }
 
-// Err returns the reason of the loss, or nil.
+// Err returns the reason why the lease was lost, or nil.
 func (l *Lease) Err() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -168,8 +168,8 @@ func (l *Lease) tryReady() (done bool, err error) {
 	return steady || l.err != nil, l.err
 }
 
-// steady reports whether the lease has its full steady-state margin. It queries the session directly, since
-// watchDeadline may not have noticed an expiry yet.
+// hasFullMargin reports whether the lease has as much time left as is normal with regular heartbeats and
+// healthy servers. It queries the session directly, since watchDeadline may not have noticed an expiry yet.
 func (l *Lease) steady() bool {
 	return l.c.Err() == nil && l.c.Steady() && l.c.Elapsed() < l.lossThreshold()
 }
@@ -199,11 +199,11 @@ func (l *Lease) lose(why error) {
 const maxPoll = 250 * time.Millisecond
 
 // timeLeft returns the time until the lease is lost if the servers acknowledge nothing more. A lease that has
-// never reached steady state cannot be lost in this way.
+// never had its full margin cannot be lost in this way, so the result is then the polling interval.
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.armed = l.armed || (l.waiters == 0 && l.steady()) // while Ready is waiting, leave the arming to it
+	l.armed = l.armed || (l.waiters == 0 && l.steady()) // during a call to Ready, tryReady sets this flag instead
 	if !l.armed {
 		return maxPoll
 	}

@@ -8,22 +8,22 @@ import (
 	"time"
 )
 
-// backlog holds the dispatcher's waiting tasks. It indexes them by what they are waiting for, so that the
-// cost of a scheduling round does not grow with their number. Removal is lazy: the indexes may contain stale
-// entries until the next reindex.
+// backlog holds the tasks that the dispatcher has not assigned yet. It indexes them by the reason for their
+// wait (a free worker, a retry delay or a dependency), so that choosing the next task does not require a scan
+// of all tasks. Removal is lazy: the indexes may contain removed tasks until the next reindex.
 type backlog struct {
 	byID map[string]*entry
 
-	runnable      map[taskClass]*taskHeap // each heap is in scheduling order
-	paused        taskHeap                // tasks in retry backoff, ordered by when it ends
-	blocked       map[string][]*entry     // keyed by the task's first dependency
-	maybeFinished map[string]bool         // keys of blocked that are not in the backlog, and so may have finished
+	runnable      map[taskClass]*taskHeap // tasks that only need a worker; each heap is in scheduling order
+	paused        taskHeap                // tasks that are waiting for a retry, ordered by readyAt
+	blocked       map[string][]*entry     // tasks with dependencies, keyed by the ID of their first dependency
+	maybeFinished map[string]bool         // dependencies (keys of blocked) that are not in the backlog, and so may have finished
 }
 
 // taskClass groups tasks that are eligible for the same set of workers.
 type taskClass struct {
-	tags, failedOn string
-	lastAttempt    bool
+	tags, failedOn string // descriptor.Tags and descriptor.FailedOn, joined so that the struct can be a map key
+	lastAttempt    bool   // the task has only one attempt left
 }
 
 func classOf(o descriptor) taskClass {
@@ -48,6 +48,7 @@ func (b *backlog) reindex() {
 	}
 }
 
+// index adds e to the index that matches the reason for its wait.
 func (b *backlog) index(e *entry, now time.Time) {
 	switch {
 	case len(e.desc.After) > 0:
@@ -67,6 +68,7 @@ func (b *backlog) index(e *entry, now time.Time) {
 	}
 }
 
+// contains reports whether e is still in the backlog, as opposed to being a stale index entry.
 func (b *backlog) has(e *entry) bool { return b.byID[e.id] == e }
 
 func (b *backlog) remove(id string) {
@@ -76,7 +78,7 @@ func (b *backlog) remove(id string) {
 	}
 }
 
-// endPauses moves the tasks whose retry backoff has elapsed to the runnable heaps.
+// promoteDueRetries moves the tasks whose retry delay has elapsed to the runnable heaps.
 func (b *backlog) endPauses() {
 	now := time.Now()
 	for b.paused.Len() > 0 && !now.Before(b.paused.first().readyAt) {
@@ -101,8 +103,9 @@ func (b *backlog) firstOfEachClass() (first []*entry) {
 	return first
 }
 
-// removeRunnable offers runnable tasks to place in scheduling order, and removes and returns up to maxTasks
-// of those for which place finds a worker. Once a task cannot be placed, the rest of its class is skipped.
+// removeRunnable calls place for the runnable tasks in scheduling order. It removes and returns the tasks
+// for which place returns true, up to maxTasks. If place finds no worker for a task, the rest of that
+// task's class is skipped, because those tasks need the same workers.
 func (b *backlog) removeRunnable(maxTasks int, place func(*entry) bool) (placed []*entry) {
 	classes := slices.Collect(maps.Values(b.runnable))
 	for len(placed) < maxTasks {
@@ -124,7 +127,7 @@ func (b *backlog) removeRunnable(maxTasks int, place func(*entry) bool) (placed 
 	return placed
 }
 
-// taskHeap is a [heap.Interface].
+// taskHeap is a min-heap of tasks, ordered by compare. It implements [heap.Interface].
 type taskHeap struct {
 	tasks   []*entry
 	compare func(a, b *entry) int

@@ -72,8 +72,8 @@ func CancelAll(ctx context.Context, c *ops.Conn, path string) (cancelled []strin
 	return cancelled, errors.Join(failures...)
 }
 
-// tasksByStage returns the IDs of the waiting, the assigned and the running tasks. Canceling them in this
-// order prevents a worker from starting another task in place of a canceled one.
+// tasksByStage returns three lists of task IDs: waiting, assigned but not started, and running. Canceling the
+// tasks in this order prevents a worker from starting another task in place of a canceled one.
 func (p pool) tasksByStage(ctx context.Context) (stages [3][]string, err error) {
 	if err := p.c.Sync(ctx, p.path); err != nil {
 		return stages, err
@@ -111,7 +111,8 @@ func (p pool) cancel(ctx context.Context, id string) error {
 	}
 }
 
-// tryCancel marks a task as dead, or reports that it has moved meanwhile.
+// tryCancel finds a task's descriptor and marks the task as dead. moved is true if the descriptor was moved
+// or deleted during the call, in which case the caller should try again.
 func (p pool) tryCancel(ctx context.Context, id string) (moved bool, err error) {
 	if err := p.c.Sync(ctx, p.path); err != nil {
 		return false, err

@@ -13,9 +13,9 @@ import (
 // Environment variables passed to a task's command. In addition, ZOOCTL_LOCK_NODE is set to [Job.Node] and
 // ZOOCTL_FENCE to [Job.Fence].
 const (
-	EnvTask = "ZOOCTL_TASK" // Job.Task
-	EnvTry  = job.EnvTry    // Job.Try
-	EnvSlot = job.EnvSlot   // Job.Slot
+	EnvTask = "ZOOCTL_TASK" // the task ID; see Job.Task
+	EnvTry  = job.EnvTry    // the attempt number; see Job.Try
+	EnvSlot = job.EnvSlot   // the worker's slot number; see Job.Slot
 )
 
 // Command returns a function for [WorkerOptions.Do] that runs a command for each task, with the payload on
@@ -48,7 +48,7 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 		r := try.Run(ctx)
 		e := Ending{Code: r.Code, Why: r.Why, Err: r.Err}
 		if r.Verdict == job.Interrupted {
-			e.Err = errtext.New(context.Canceled, "%s", r.Why) // Work gives the task back and returns nil
+			e.Err = errtext.New(context.Canceled, "%s", r.Why) // with this error, Work requeues the task and returns nil
 		}
 		e.Output, e.Cut = out.bytes()
 		if line := messages.lastLine(); r.Ran && r.Code != 0 && line != "" {
@@ -58,7 +58,7 @@ func CommandWithStreams(c runner.Command, placeholder string, s runner.Streams) 
 	}
 }
 
-// tail keeps the last bytes that are written to it.
+// tailBuffer is an io.Writer that retains only the most recent bytes, up to a limit.
 type tail struct {
 	mu    sync.Mutex // a process that outlives the command may still write when the output is read
 	limit int        // maximum length of kept

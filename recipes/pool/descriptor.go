@@ -17,28 +17,28 @@ import (
 // moves between waiting/ID and given/WORKER/ID.
 type descriptor struct {
 	Priority int      `json:"priority"`
-	Tags     []string `json:"tags,omitempty"`  // a worker must have all of them
-	After    []string `json:"after,omitempty"` // tasks that must be done first
-	Tries    int      `json:"tries"`           // maximum number of attempts
-	Failed   int      `json:"failed,omitempty"`
+	Tags     []string `json:"tags,omitempty"`      // tags that a worker must have to run the task
+	After    []string `json:"after,omitempty"`     // IDs of the tasks that must succeed first
+	Tries    int      `json:"tries"`               // maximum number of attempts
+	Failed   int      `json:"failed,omitempty"`    // number of failed attempts
 	Later    int      `json:"later,omitempty"`     // number of times the command postponed the task
 	Why      string   `json:"why,omitempty"`       // reason for the last failure
 	FailedOn []string `json:"failed_on,omitempty"` // workers on which the task recently failed, oldest first
 	Line     bool     `json:"line,omitempty"`      // the payload is a line of text
-	Since    int64    `json:"since,omitempty"`     // zxid of the submission; not stored until the first assignment
+	Since    int64    `json:"since,omitempty"`     // zxid of the submission; omitted in a new descriptor, whose own czxid is used
 }
 
-// entry is an unfinished task and its current location.
+// taskEntry is an unfinished task and the current location of its descriptor.
 type entry struct {
 	id     string
 	worker string // the assigned worker; "" while the task is waiting
 	desc   descriptor
 	stat   ops.Stat // stat of the descriptor znode
 
-	// For the dispatcher:
+	// The remaining fields are used only by the dispatcher.
 	readyAt        time.Time // when the retry backoff ends
 	target         *member   // the worker that the task is about to be assigned to
-	deadDependency string    // the dead dependency that causes this task to be marked dead
+	deadDependency string    // ID of the dead dependency, if that is why this task is being marked dead
 }
 
 // started reports whether a worker has started the task.
@@ -52,12 +52,13 @@ func (p pool) node(e *entry) string {
 	return p.subpath(given, e.worker, e.id)
 }
 
-// runsBefore defines the scheduling order: by priority, and then by submission time.
+// compareSchedulingOrder orders tasks by priority, then by submission time, then by ID.
 func runsBefore(a, b *entry) int {
 	return cmp.Or(cmp.Compare(a.desc.Priority, b.desc.Priority), cmp.Compare(a.desc.Since, b.desc.Since), strings.Compare(a.id, b.id))
 }
 
-// read loads the descriptors of the given tasks. Tasks that have moved are omitted from the result.
+// readDescriptors loads the descriptors of the given tasks into their entries. It returns the entries whose
+// descriptor is valid and still at the expected path.
 func (p pool) read(ctx context.Context, list []*entry) ([]*entry, error) {
 	nodes := make([]string, len(list))
 	for i, e := range list {
@@ -118,10 +119,11 @@ func (p pool) assigned(ctx context.Context) ([]*entry, error) {
 	return list, err
 }
 
-// unfinishedTasks returns all unfinished tasks in scheduling order.
+// unfinishedTasks returns the waiting and assigned tasks in scheduling order. The result is not an atomic
+// snapshot, so it may omit a task that moves during the call.
 func (p pool) unfinishedTasks(ctx context.Context) ([]*entry, error) {
-	// List the assigned tasks first. A task that fails in the meantime moves to the waiting list, so it is
-	// found twice instead of being missed.
+	// List the assigned tasks first. A task that fails between the two listings moves to waiting/, so the
+	// second listing still finds it.
 	list, err := p.assigned(ctx)
 	if err != nil {
 		return nil, err
@@ -135,9 +137,9 @@ func (p pool) unfinishedTasks(ctx context.Context) ([]*entry, error) {
 	return slices.CompactFunc(list, func(a, b *entry) bool { return a.id == b.id }), err
 }
 
-// states maps each task ID to the parent znode that contains it: tasks, done or dead. Unknown IDs are
-// omitted. A task moves from tasks to done or dead, so the parents are read in that order. tasks is read
-// again at the end, because a dead task may have been revived.
+// readStates maps each task ID to the name of the parent znode that contains the task: "tasks" (unfinished),
+// "done" or "dead". Unknown IDs are omitted. A task moves from tasks/ to done/ or dead/, so the parents are
+// read in that order. tasks/ is read again at the end, because [Revive] may have moved a dead task back.
 func (p pool) states(ctx context.Context, ids []string) (map[string]string, error) {
 	in := make(map[string]string, len(ids))
 	for _, dir := range []string{tasks, done, dead, tasks} {

@@ -14,8 +14,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// lead takes part in the election, and distributes tasks whenever this session is elected, until
-// ctx or the session ends.
+// campaign takes part in the dispatcher election, and assigns tasks whenever this worker is elected. It
+// returns when ctx is done or the session has ended.
 func lead(ctx context.Context, p pool, name string, onMessage func(string, ...any)) {
 	var pause await.Backoff
 	for ctx.Err() == nil && p.c.Err() == nil {
@@ -27,15 +27,15 @@ func lead(ctx context.Context, p pool, name string, onMessage func(string, ...an
 	}
 }
 
-// serveTerm waits until this session is elected, and then distributes tasks. It needs no lease, and so
-// no heartbeat: every transaction of the dispatcher checks its znode.
+// serveTerm waits until this worker is elected, and then runs the dispatcher. The dispatcher needs no lease
+// or heartbeat, because each of its transactions checks that its election znode still exists.
 func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, ...any)) error {
 	place, err := recipes.Enter(ctx, p.c.Conn, []string{p.subpath(leader)}, recipes.LockOptions{Data: []byte(name), Within: p.path})
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if ctx.Err() == nil || p.c.Connected() { // otherwise the worker gives up its session
+		if ctx.Err() == nil || p.c.Connected() { // a worker that stops while disconnected abandons its session, and the znode with it
 			place.Leave()
 		}
 	}()
@@ -45,7 +45,7 @@ func serveTerm(ctx context.Context, p pool, name string, onMessage func(string, 
 	return newDispatcher(p, place.Nodes()[0], onMessage).serve(ctx)
 }
 
-// errDeposed means that this dispatcher has lost the election.
+// errDeposed means that this dispatcher's election znode no longer exists, so it is no longer the leader.
 var errDeposed = errors.New("another worker has been elected")
 
 // dispatcher assigns tasks to workers while it is the elected leader. Its view of the pool may be stale. This
@@ -54,16 +54,16 @@ var errDeposed = errors.New("another worker has been elected")
 type dispatcher struct {
 	*view
 
-	election  string // the znode of this dispatcher in the election
+	election  string // path of this dispatcher's election znode
 	notify    func(string, ...any)
-	conflicts int // failed rounds since the last transaction that was applied
+	conflicts int // number of failed scheduling rounds since the last successful round or transaction
 }
 
 func newDispatcher(p pool, election string, onMessage func(string, ...any)) *dispatcher {
 	return &dispatcher{view: newView(p), election: election, notify: onMessage}
 }
 
-// serve distributes tasks until ctx ends or another dispatcher is elected.
+// serve assigns tasks until ctx is done, the session ends, or this dispatcher is no longer the leader.
 func (d *dispatcher) serve(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer d.watches.Wait()
@@ -87,7 +87,7 @@ func (d *dispatcher) serve(ctx context.Context) error {
 			d.wait(ctx)
 		case errors.Is(err, errDeposed), d.c.Err() != nil:
 			return err
-		default: // the view was out of date, or there is no server
+		default: // typically the view was stale or no server is reachable; reread the pool and retry
 			d.conflicts++
 			if ctx.Err() == nil && !ops.Transient(err) && (!isConflict(err) || d.conflicts > maxConflicts) {
 				if err.Error() != reported {
@@ -96,24 +96,26 @@ func (d *dispatcher) serve(ctx context.Context) error {
 				}
 				await.Pause(ctx, pause.Next())
 			}
-			_ = d.c.Sync(ctx, d.path) // the next read must see the changes that this view lacks
+			_ = d.c.Sync(ctx, d.path) // the server may lag, so sync before rereading
 			d.invalidate()
 		}
 	}
 	return nil
 }
 
-// maxConflicts is the number of consecutive conflicts after which the cause is no longer considered
-// transient.
+// maxConflicts is the number of consecutive failed rounds in which a conflict is retried immediately and
+// silently. After that, the dispatcher reports the error and backs off.
 const maxConflicts = 10
 
-// isConflict reports whether a transaction has failed because another process has changed the pool.
+// isConflict reports whether a transaction failed because the pool was not in the expected state, or its
+// outcome is unknown. In both cases the caller's copy of the state is unreliable.
 func isConflict(err error) bool {
 	return errors.Is(err, ops.ErrNoNode) || errors.Is(err, ops.ErrBadVersion) || errors.Is(err, ops.ErrNotEmpty) || errors.Is(err, ops.ErrNodeExists) ||
 		errors.Is(err, ops.ErrOutcomeUnknown)
 }
 
-// round distributes all tasks that can be given to workers now.
+// runRound runs one scheduling round. It recovers the tasks of dead workers, resolves dependencies, assigns
+// every task for which a worker has capacity, and finally rebalances the load.
 func (d *dispatcher) round(ctx context.Context) error {
 	for {
 		if err := d.refresh(ctx); err != nil {
@@ -148,7 +150,8 @@ func (d *dispatcher) round(ctx context.Context) error {
 // assignBatchSize is the maximum number of tasks assigned in one transaction.
 const assignBatchSize = 100
 
-// commit applies operations if this dispatcher is still elected.
+// commit applies the operations in one transaction, together with a check that the dispatcher's election
+// znode exists. It returns errDeposed if that check fails.
 func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 	_, err := d.c.Multi(ctx, append([]wire.MultiOp{txn.Exists(d.election)}, all...))
 	if errors.Is(err, ops.ErrNoNode) && failedPath(err) == d.election {
@@ -160,7 +163,7 @@ func (d *dispatcher) commit(ctx context.Context, all []wire.MultiOp) error {
 	return err
 }
 
-// assign gives tasks to the workers that were chosen for them.
+// assign moves each task in batch to its chosen worker, in one transaction.
 func (d *dispatcher) assign(ctx context.Context, batch []*entry) error {
 	all := make([]wire.MultiOp, 0, 2*len(batch))
 	for _, e := range batch {
@@ -178,7 +181,7 @@ func (d *dispatcher) moveOps(e *entry) []wire.MultiOp {
 	}
 	from := d.withdrawOps(e, e.stat.Version)
 	if m := d.members[e.worker]; m != nil && m.gone {
-		from = from[:1] // a dead worker needs no notice
+		from = from[:1] // omit the version increment of given/WORKER, which only a live worker checks
 	}
 	return append(from, txn.Create(d.node(&to), marshalJSON(e.desc)))
 }
@@ -250,8 +253,8 @@ func (d *dispatcher) resolveDependencies(ctx context.Context) error {
 	return nil
 }
 
-// balance moves tasks that have not started from busy workers to idle ones, such as those that
-// have just joined.
+// rebalance moves unstarted tasks from workers that have more tasks than slots to workers with free slots,
+// such as those that have just joined.
 func (d *dispatcher) balance(ctx context.Context) error {
 	for _, from := range d.overloaded() {
 		list, err := d.read(ctx, newEntries(from.name, keys(from.assigned)))
@@ -272,7 +275,8 @@ func (d *dispatcher) balance(ctx context.Context) error {
 	return nil
 }
 
-// wait blocks until the pool changes or a backoff elapses.
+// wait blocks until a watch fires, the time from nextWakeup elapses, or ctx is done. After maxIdleWait
+// without an event, it checks for changes that no watch reported.
 func (d *dispatcher) wait(ctx context.Context) {
 	pause := d.nextWakeup()
 	t := time.NewTimer(pause)

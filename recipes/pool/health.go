@@ -11,7 +11,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-// maxFailedOn is the maximum length of descriptor.FailedOn.
+// maxFailedOn is the number of worker names that a task remembers in descriptor.FailedOn.
 const maxFailedOn = 8
 
 // recordFailure records a failed attempt on the given worker.
@@ -28,12 +28,15 @@ func (m *member) failureRank(o descriptor) int {
 }
 
 // eligibleFor returns a predicate that reports whether a worker may be assigned the task, regardless of its
-// current load. Workers on which the task has not failed are preferred, followed by the one on which it
-// failed longest ago. A task never waits for a failing worker or spends its last attempt on one, unless there
-// are no others.
+// current load. The worker must have the task's tags. Workers on which the task has not failed are preferred,
+// followed by the one on which it failed longest ago.
+//
+// A worker is called failing if tasks that failed on it have succeeded elsewhere; see [job.Health]. As long
+// as a healthy worker could run the task, the task neither waits for a failing worker nor spends its last
+// attempt on one.
 func (v *view) eligibleFor(o descriptor) func(*member) bool {
 	const none = math.MaxInt
-	healthy, failing := none, none // the lowest failureRank in each group
+	healthy, failing := none, none // the lowest failureRank among the healthy and among the failing workers
 	for _, m := range v.members {
 		switch {
 		case !m.takesTasks() || !m.hasTags(o):
@@ -82,10 +85,11 @@ func (w *worker) finalStates(ctx context.Context, ids []string) (map[string]job.
 	return finalStates, err
 }
 
-// publishHealth tells the dispatcher and the user whether this worker is failing.
+// publishHealth stores this worker's health in its znode, which the dispatcher watches, and notifies the
+// user.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
 	node := w.subpath(workers, w.name)
-	data, stat, err := w.c.Get(ctx, node) // [Drain] writes it too
+	data, stat, err := w.c.Get(ctx, node) // use compare-and-set, because [Drain] also writes this znode
 	if err != nil {
 		return err
 	}

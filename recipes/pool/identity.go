@@ -8,13 +8,17 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// This file prevents an ABA problem: while a worker is stalled, its task can be canceled and resubmitted
-// under the same ID. A transaction cannot compare a czxid, so any client that takes a task away from a worker
-// also increments the version of the worker's given/WORKER znode. The worker checks that version in its
-// transactions, and compares the czxids of its tasks whenever the version has changed.
+// This file prevents an ABA problem. While a worker is stalled, its task can be canceled, resubmitted under
+// the same ID and assigned to the same worker. The worker must not store the old task's result for the new
+// task.
+//
+// The two tasks differ in their czxids, but a transaction can check only versions. A client that takes a task
+// away from a live worker therefore also increments the version of the worker's given/WORKER znode. The
+// worker checks that version when it starts or finishes a task, and compares the czxids of its tasks whenever
+// the version has changed.
 
-// withdrawOps returns the operations with which a client other than the task's worker deletes the task's
-// descriptor, provided that it has the given version.
+// withdrawOps returns the operations that delete a task's descriptor if it has the given version. For an
+// assigned task, they also increment the version of given/WORKER. The dispatcher and [Cancel] use them.
 func (p pool) withdrawOps(e *entry, version int32) []wire.MultiOp {
 	all := []wire.MultiOp{ops.DeleteOp(p.node(e), version)}
 	if e.worker != "" {
@@ -28,8 +32,8 @@ func (w *worker) stillOwnedOp(j *assignment) wire.MultiOp {
 	return ops.CheckOp(w.subpath(given, w.name), j.verifiedAt.Load())
 }
 
-// verify reports whether the worker still owns the same incarnation of the task that it read. If not, it
-// drops and cancels the job.
+// verifyOwnership reports whether j's task is still assigned to this worker and has not been recreated since
+// the worker read it. If not, it forgets j and cancels its run.
 func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err error) {
 	dir, err := w.c.Stat(ctx, w.subpath(given, w.name))
 	if err != nil {
@@ -48,7 +52,8 @@ func (w *worker) verify(ctx context.Context, j *assignment) (owned bool, err err
 	return true, nil
 }
 
-// verifyAll verifies every job that was last verified before the given version of given/WORKER.
+// verifyAll calls verifyOwnership for every assignment that was last verified before given/WORKER reached
+// this version.
 func (w *worker) verifyAll(ctx context.Context, version int32) error {
 	list := w.jobs.list()
 	return await.All(ctx, len(list), func(ctx context.Context, i int) (err error) {
@@ -59,8 +64,8 @@ func (w *worker) verifyAll(ctx context.Context, version int32) error {
 	})
 }
 
-// verifyAttempts verifies last and next, and returns nil in place of either if the worker no longer owns its
-// task.
+// verifyAttempts calls verifyOwnership for the task that a slot has just finished (last) and the task that it
+// is about to start (next). It returns both, with nil in place of a task that the worker no longer owns.
 func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next *assignment) (*finishedAttempt, *assignment, error) {
 	if last != nil {
 		if owned, err := w.verify(ctx, last.job); err != nil {
@@ -77,5 +82,6 @@ func (w *worker) verifyAttempts(ctx context.Context, last *finishedAttempt, next
 	return last, nil, nil
 }
 
-// createdChildren returns how many children a znode has ever had.
+// childrenEverCreated returns how many children were ever created under a znode. Cversion is creations plus
+// deletions, and NumChildren is creations minus deletions.
 func createdChildren(stat ops.Stat) uint32 { return uint32(stat.Cversion+stat.NumChildren) / 2 }

@@ -63,7 +63,8 @@ func (d *Drainer) Drain(ctx context.Context, c *ops.Conn, wait time.Duration) er
 	return nil
 }
 
-// workersNamed returns the znode names of some workers, or of all if names is empty.
+// workersNamed returns the znode names of the workers with the given display names or znode names. If names
+// is empty, it returns all workers.
 func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error) {
 	all, err := p.children(ctx, workers)
 	if err != nil || len(names) == 0 {
@@ -80,6 +81,7 @@ func (p pool) workersNamed(ctx context.Context, names []string) ([]string, error
 	return chosen, nil
 }
 
+// requestDrain sets the Drain flag in a worker's znode, which the worker watches.
 func (p pool) drain(ctx context.Context, name string) error {
 	node := p.subpath(workers, name)
 	data, _, err := p.c.Get(ctx, node)

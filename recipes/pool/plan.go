@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// freeCapacity returns how many more tasks may be assigned to the worker. A healthy worker is assigned up to
-// two tasks per slot, plus one, so that the next task is already there when one finishes. A failing worker
-// gets one task at a time.
+// freeCapacity returns how many more tasks may be assigned to the worker; the result may be negative. A
+// healthy worker is assigned up to two tasks per slot, plus one, so that it can start the next task without
+// waiting for the dispatcher. A failing worker (see job.Health) gets one task at a time.
 func (m *member) freeCapacity() int {
 	switch {
 	case !m.takesTasks(), m.profile.Failing && time.Now().Before(m.backoffUntil):
@@ -28,10 +28,12 @@ func (m *member) hasTags(o descriptor) bool {
 	return !slices.ContainsFunc(o.Tags, func(tag string) bool { return !slices.Contains(m.profile.Tags, tag) })
 }
 
-// choose picks the eligible worker with spare capacity that has the fewest tasks per slot. The view then
-// counts the task as assigned to that worker.
+// chooseWorker sets e.chosenWorker to the eligible worker with spare capacity that has the fewest tasks per
+// slot, or to nil if there is none. The view counts the task as assigned from then on, although nothing has
+// been written yet.
 func (v *view) choose(e *entry) { v.chooseBy(e, (*member).freeCapacity) }
 
+// chooseWorkerBy is like chooseWorker, but uses the given function to compute a worker's spare capacity.
 func (v *view) chooseBy(e *entry, capacity func(*member) int) {
 	e.target = nil
 	isEligible := v.eligibleFor(e.desc)
@@ -47,7 +49,7 @@ func (v *view) chooseBy(e *entry, capacity func(*member) int) {
 	}
 }
 
-// less compares the loads of two workers, and their names if the loads are equal.
+// isLessLoaded reports whether m has fewer tasks per slot than o. Ties are broken by name.
 func (m *member) less(o *member) bool {
 	a, b := len(m.assigned)*o.profile.Slots, len(o.assigned)*m.profile.Slots
 	return a < b || (a == b && m.name < o.name)
@@ -68,8 +70,9 @@ func (v *view) plan(maxTasks int) []*entry {
 	})
 }
 
-// dropFinishedDependencies removes completed tasks from the dependency lists of blocked tasks. It returns the
-// tasks that depend on a dead or missing task.
+// dropFinishedDependencies examines the blocked tasks whose first dependency is no longer waiting or
+// assigned. It removes the successful tasks from their dependency lists, and returns those that depend on a
+// dead or missing task.
 func (v *view) dropFinishedDependencies(ctx context.Context) (unrunnable []*entry, err error) {
 	var blocked []*entry
 	var ended []string
@@ -127,7 +130,8 @@ func (v *view) isUnfinished(id string) bool {
 	return false
 }
 
-// overloaded returns the workers with more tasks than slots, if another worker has a free slot.
+// overloadedWorkers returns the workers with more tasks than slots, most loaded first. It returns nil if no
+// worker has a free slot to take a task over.
 func (v *view) overloaded() []*member {
 	var full []*member
 	idle := false
@@ -149,8 +153,8 @@ func (v *view) overloaded() []*member {
 	return full
 }
 
-// movable returns the unstarted tasks of from that other workers could start immediately, and chooses a
-// worker for each.
+// planMoves chooses new workers for the unstarted tasks that exceed the slots of the worker from, as long as
+// other workers have free slots. It returns the tasks to move.
 func (v *view) movable(from *member, had []*entry) []*entry {
 	slices.SortFunc(had, func(a, b *entry) int { return runsBefore(b, a) }) // least urgent first
 	var moved []*entry

@@ -18,7 +18,7 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// The defaults of Settings.
+// Default values for the fields of [Settings].
 const (
 	DefaultTries  = 5
 	DefaultOutput = 16 << 10
@@ -28,7 +28,7 @@ const (
 // into a single request.
 const MaxOutput = 256 << 10
 
-// Settings are the settings of a pool for all its tasks.
+// Settings apply to all tasks of a pool. They are stored as JSON in the pool's znode.
 type Settings struct {
 	Tries  int `json:"tries,omitempty"`  // maximum number of attempts per task; 0 means DefaultTries
 	Output int `json:"output,omitempty"` // number of output bytes kept per task; 0 means DefaultOutput
@@ -45,7 +45,7 @@ func (s Settings) withDefaults() Settings {
 	return s
 }
 
-// pool is a pool at a path, used with one session.
+// pool is a handle for accessing the pool at path through one session.
 type pool struct {
 	c    *ops.Recipe
 	path string
@@ -53,7 +53,7 @@ type pool struct {
 
 func newPool(c *ops.Conn, path string) pool { return pool{c.Recipe(path), path} }
 
-// The children of a pool's znode.
+// Names of the children of a pool's znode. The package documentation describes their contents.
 const (
 	tasks   = recipelayout.PoolTasks
 	waiting = recipelayout.PoolWaiting
@@ -81,8 +81,9 @@ func (p pool) subpaths(dir string, names []string) []string {
 	return paths
 }
 
-// Init creates a pool, or applies the non-zero fields of s to an existing one. If the znode is not a pool,
-// Init fails with [recipes.ErrBadData] and changes nothing.
+// Init creates a pool, or applies the non-zero fields of s to an existing one. An existing znode without data
+// becomes a pool. If the znode has unrelated data, or children that conflict with those of a pool, Init fails
+// with [recipes.ErrBadData] and changes nothing.
 func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if err := ops.CheckPath(path); err != nil {
 		return &ops.Error{Op: "pool", Path: path, Err: err}
@@ -93,7 +94,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	if _, _, err := openPool(ctx, c, path, true); err != nil {
 		return err
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // the read shows whether a lost write was applied
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // safe to retry: Update rereads the settings and finds an earlier write
 		_, err := c.Update(ctx, path, s.applyTo(path))
 		return err
 	})
@@ -103,6 +104,7 @@ func Init(ctx context.Context, c *ops.Conn, path string, s Settings) error {
 	return err
 }
 
+// errSameSettings aborts an update that would not change the settings.
 var errSameSettings = errors.New("the pool has these settings")
 
 // applyTo returns an update function that merges the non-zero fields of s into a pool's stored settings.
@@ -163,7 +165,8 @@ func (p pool) createChildren(ctx context.Context) error {
 	return err
 }
 
-// openPool returns the pool at a path and its settings. With create, it creates a missing pool.
+// openPool returns a handle for the pool at path, and the pool's settings. If create is set, it creates a
+// missing pool.
 func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool, Settings, error) {
 	p := newPool(c, path)
 	s, err := p.open(ctx, create)
@@ -175,7 +178,7 @@ func openPool(ctx context.Context, c *ops.Conn, path string, create bool) (pool,
 func (p pool) open(ctx context.Context, create bool) (Settings, error) {
 	var complete bool
 	var dirRead sync.WaitGroup
-	dirRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // after a failure it is read again below
+	dirRead.Go(func() { _, complete, _ = p.c.Exists(ctx, p.subpath(dead)) }) // on error, the check is repeated below
 	data, _, err := p.c.Get(ctx, p.path)
 	dirRead.Wait()
 	if errors.Is(err, ops.ErrNoNode) && create {
@@ -220,7 +223,8 @@ func failedPath(err error) string {
 	return ""
 }
 
-// children returns the sorted children of a znode, and none if it does not exist.
+// children returns the sorted children of the znode at p.subpath(names...). A missing znode is treated as
+// having no children.
 func (p pool) children(ctx context.Context, names ...string) ([]string, error) {
 	list, _, err := p.c.Children(ctx, p.subpath(names...))
 	if errors.Is(err, ops.ErrNoNode) {

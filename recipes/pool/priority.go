@@ -12,17 +12,22 @@ import (
 )
 
 // This file prevents priority inversion. A worker is assigned more tasks than it has slots, so that it need
-// not wait for the dispatcher; the surplus tasks are called queued. It is unknown which worker will be free
-// next. A worker therefore must not keep a queued task while a more urgent task that it could run is waiting
-// or queued elsewhere. It is assigned the urgent task when it next has a free slot.
+// not wait for the dispatcher. The surplus tasks are called queued.
 //
-// The dispatcher gets no watch event when a task starts, so it has to read the task descriptors. It does so
-// only while priorities differ.
+// The dispatcher cannot predict which worker will have a free slot next. If that worker had a queued task of
+// low priority, it would start the task ahead of a more urgent task that is unassigned or queued at another
+// worker. The dispatcher therefore takes such queued tasks back, and assigns the urgent task to the worker
+// once it has capacity.
+//
+// The dispatcher gets no watch event when a task starts, so it has to read the descriptors to learn which
+// tasks are still queued. fixPriorityInversions skips those reads if the candidate tasks are known to have
+// equal priority.
 
-// priorityCutoffs maps each worker to the most urgent priority among a set of tasks that it could run.
+// priorityCutoffs maps each worker to the priority of the most urgent task that it is eligible for, within
+// some set of tasks. Lower numbers are more urgent.
 type priorityCutoffs map[*member]int
 
-// outranks reports whether the worker could do a task that is more urgent than priority.
+// hasMoreUrgent reports whether m is eligible for a task that is more urgent than the given priority.
 func (b priorityCutoffs) outranks(m *member, priority int) bool {
 	best, ok := b[m]
 	return ok && best < priority
@@ -84,7 +89,8 @@ func (v *view) queued() (all []*entry) {
 	return all
 }
 
-// queuedPriorities returns bounds on the priorities of the queued tasks. If there are none, first > last.
+// queuedPriorityRange returns a lower and an upper bound on the priority numbers of the queued tasks. A task
+// whose descriptor is not cached may have any priority. If no task is queued, first > last.
 func (v *view) queuedPriorities() (first, last int) {
 	first, last = math.MaxInt, math.MinInt
 	v.forEachMaybeQueued(func(_ *member, _ string, known *entry) {
@@ -117,9 +123,10 @@ func (v *view) capacityByPriority() func(*entry) func(*member) int {
 	}
 }
 
-// misplaced returns, for each worker, the queued tasks that should be moved away. A task moves to another
-// worker's free slot if there is one. Otherwise it returns to the waiting list if it would start before a
-// more urgent task.
+// planPriorityMoves returns, for each worker, the queued tasks that should be taken from it, and updates the
+// view accordingly. A task moves to another worker's free slot if there is one. Otherwise it returns to
+// waiting/ if it would start before a more urgent task. The argument holds the cutoffs for the unassigned
+// tasks.
 func (v *view) misplaced(waiting priorityCutoffs) map[*member][]*entry {
 	leaving := make(map[*member][]*entry)
 	leave := func(e *entry) {
@@ -179,7 +186,8 @@ func (m *member) remember(e *entry) {
 	m.descriptors[e.id] = e
 }
 
-// putUrgentFirst moves the misplaced tasks, and reports whether there were any.
+// fixPriorityInversions carries out the moves that planPriorityMoves selects, and reports whether it selected
+// any.
 func (d *dispatcher) putUrgentFirst(ctx context.Context) (found bool, err error) {
 	first, last := d.queuedPriorities()
 	if first > last {

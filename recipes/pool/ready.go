@@ -22,14 +22,14 @@ type assignment struct {
 	cancel context.CancelFunc // set once the task runs
 
 	submitted  int64        // czxid of the payload znode
-	verifiedAt atomic.Int32 // version of given/WORKER at which ownership was last verified
+	verifiedAt atomic.Int32 // version of given/WORKER when the task was last confirmed to belong to this worker; see identity.go
 }
 
-// jobs tracks a worker's assigned tasks, both pending and running.
+// assignmentSet tracks a worker's assigned tasks, both pending and running. It is safe for concurrent use.
 type jobs struct {
 	mu      sync.Mutex
 	changed *sync.Cond
-	ready   []*assignment          // tasks to start, the next one first
+	ready   []*assignment          // tasks that have not started, in scheduling order
 	all     map[string]*assignment // keyed by ID; includes running tasks
 	closed  bool                   // the worker starts no more tasks
 }
@@ -47,8 +47,8 @@ func (s *jobs) close() {
 	s.changed.Broadcast()
 }
 
-// next returns the next task to start, or nil if there is none. With wait, it waits for a task
-// until close is called.
+// next removes and returns the next pending task. If there is none and wait is set, it blocks until a task is
+// added or close is called. It returns nil if it has no task or close has been called.
 func (s *jobs) next(wait bool) *assignment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,8 +73,8 @@ func (s *jobs) add(j *assignment) {
 	s.changed.Signal()
 }
 
-// start registers the cancel function of a starting task. If the task has already been withdrawn, start calls
-// it immediately.
+// setCancel registers the cancel function of a task that is starting. If the task has already been taken from
+// the worker, setCancel calls the function immediately.
 func (s *jobs) start(j *assignment, cancel context.CancelFunc) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +112,9 @@ func (s *jobs) list() []*assignment {
 	return slices.Collect(maps.Values(s.all))
 }
 
-// update reconciles the jobs with the current list of assigned task IDs and returns the new IDs. Tasks that
-// are no longer listed were canceled or reassigned, so update stops them if they are running.
+// reconcile compares the set with names, the task IDs that are currently assigned to the worker, and returns
+// the IDs that are not in the set yet. Tasks that are no longer listed were canceled or reassigned, so
+// reconcile removes them and stops them if they are running.
 func (s *jobs) update(names []string) (fresh []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -136,7 +137,8 @@ func (s *jobs) update(names []string) (fresh []string) {
 	return fresh
 }
 
-// receive keeps the jobs equal to the list of tasks that the dispatcher has given to the worker.
+// watchAssignments keeps w.assignments in sync with the children of given/WORKER until ctx is done. It calls
+// stop if that znode is deleted.
 func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
 	reported := ""
@@ -167,9 +169,12 @@ func (w *worker) receive(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// fetch reads the given tasks and adds them to the jobs. It skips tasks that are missing or marked as
-// started: this worker has just finished those, and the list will change again if they are assigned back to
-// it. version is the version of given/WORKER before the read.
+// loadAssignments reads the descriptors and payloads of newly listed tasks and adds them to w.assignments.
+// version is the version of given/WORKER before the read.
+//
+// A task is skipped if its descriptor has moved since the listing. It is also skipped if it is marked as
+// started, which means that this worker has just run it and has not stored the result yet. If such a task is
+// assigned to this worker again, the watch on given/WORKER reports that.
 func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error {
 	if len(fresh) == 0 {
 		return nil
@@ -184,7 +189,7 @@ func (w *worker) fetch(ctx context.Context, fresh []string, version int32) error
 	if err = errors.Join(err, readErr); err != nil {
 		return err
 	}
-	slices.SortFunc(list, runsBefore) // an idle slot starts the first task before the others are added
+	slices.SortFunc(list, runsBefore) // add the most urgent task first, because an idle slot starts it immediately
 	for _, e := range list {
 		payload := payloads[slices.Index(fresh, e.id)]
 		if e.started() {
@@ -213,7 +218,7 @@ func (w *worker) handleUnreadablePayload(ctx context.Context, e *entry, readErr 
 	if err == nil {
 		w.notify("task %s is dead: %s", e.id, noPayload)
 	}
-	if failedPath(err) == w.node(e) || failedPath(err) == w.subpath(dead, e.id) { // it was cancelled
+	if failedPath(err) == w.node(e) || failedPath(err) == w.subpath(dead, e.id) { // the task was canceled or moved in the meantime
 		return nil
 	}
 	return err

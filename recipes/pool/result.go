@@ -18,15 +18,16 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Result is the result of a task.
+// Result describes a finished task, which is either done (successful) or dead (permanently failed or
+// canceled).
 type Result struct {
 	Task    string        `json:"task" yaml:"task"`
 	State   string        `json:"state" yaml:"state"`                       // "done" or "dead"
-	Code    int           `json:"code" yaml:"code"`                         // exit code of the last attempt
-	Why     string        `json:"why,omitempty" yaml:"why,omitempty"`       // why it is dead
-	Tries   int           `json:"tries" yaml:"tries"`                       // number of finished attempts, including the last
-	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // the worker that made the last attempt
-	Ended   time.Time     `json:"ended" yaml:"ended"`                       // server time
+	Code    int           `json:"code" yaml:"code"`                         // exit code of the attempt that finished the task; 0 if none did, as after [Cancel]
+	Why     string        `json:"why,omitempty" yaml:"why,omitempty"`       // failure reason of a dead task
+	Tries   int           `json:"tries" yaml:"tries"`                       // number of failed and successful attempts; postponed runs do not count
+	Worker  string        `json:"worker,omitempty" yaml:"worker,omitempty"` // the worker that the task was assigned to when it finished, if any
+	Ended   time.Time     `json:"ended" yaml:"ended"`                       // when the result was stored, on the server clock
 	Took    time.Duration `json:"took" yaml:"took"`                         // duration of the last attempt; nanoseconds in JSON
 	Cut     int64         `json:"cut,omitempty" yaml:"cut,omitempty"`       // number of output bytes discarded before Output
 	Output  []byte        `json:"-" yaml:"-"`                               // the tail of the task's output
@@ -39,7 +40,7 @@ type Result struct {
 // resultHeader is the first line of a result's znode, as JSON. The payload, if the task is dead,
 // and the output follow.
 type resultHeader struct {
-	Order   descriptor    `json:"order"` // includes the failure count and reason
+	Order   descriptor    `json:"order"` // the task's descriptor, including the failure count and reason
 	Code    int           `json:"code,omitempty"`
 	Worker  string        `json:"worker,omitempty"`
 	Took    time.Duration `json:"took,omitempty"`
@@ -52,7 +53,7 @@ func (e resultHeader) encode(payload, output []byte) []byte {
 	return bytes.Join([][]byte{marshalJSON(e), []byte("\n"), payload, output}, nil)
 }
 
-// readResult reads the znode of a result.
+// parseResult decodes f, the contents of the result znode at path.
 func readResult(path string, f ops.Found) (Result, error) {
 	var e resultHeader
 	head, body, found := bytes.Cut(f.Data, []byte("\n"))
@@ -72,7 +73,8 @@ func readResult(path string, f ops.Found) (Result, error) {
 	return r, nil
 }
 
-// results reads the results at some paths. A result that does not exist has no State.
+// readResults reads the result znodes at the given paths. For a missing znode, it returns a Result in which
+// only Task is set.
 func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 	found, err := p.c.ReadAll(ctx, nodes, ops.Want{Data: true})
 	if err != nil {
@@ -94,13 +96,13 @@ func (p pool) results(ctx context.Context, nodes []string) ([]Result, error) {
 	return list, nil
 }
 
-// existingResults is like results, but omits missing results.
+// existingResults is like readResults, but omits missing results.
 func (p pool) existingResults(ctx context.Context, nodes []string) ([]Result, error) {
 	list, err := p.results(ctx, nodes)
 	return slices.DeleteFunc(list, func(r Result) bool { return r.State == "" }), err
 }
 
-// resultPaths returns the znodes in done, dead or both.
+// resultPaths returns the paths of all result znodes under dirs, each of which is doneDir or deadDir.
 func (p pool) resultPaths(ctx context.Context, dirs ...string) ([]string, error) {
 	var nodes []string
 	for _, dir := range dirs {
@@ -113,7 +115,7 @@ func (p pool) resultPaths(ctx context.Context, dirs ...string) ([]string, error)
 	return nodes, nil
 }
 
-// endedResults returns the results in done, dead or both, in the order in which the tasks were submitted.
+// allResults returns all results under dirs, each of which is doneDir or deadDir, in submission order.
 func (p pool) endedResults(ctx context.Context, dirs ...string) ([]Result, error) {
 	nodes, err := p.resultPaths(ctx, dirs...)
 	if err != nil {
@@ -142,7 +144,8 @@ func Forget(ctx context.Context, c *ops.Conn, path string, list []Result) error 
 	return nil
 }
 
-// forget deletes those of the results that still exist, in one transaction.
+// deleteResults deletes the results in batch in one transaction, skipping those that were already deleted or
+// replaced.
 func (p pool) forget(ctx context.Context, batch []Result) error {
 	var nodes []string
 	for _, r := range batch {

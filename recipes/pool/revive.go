@@ -11,10 +11,13 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/txn"
 )
 
-// Revive resubmits the dead tasks with the given IDs, or all dead tasks if ids is empty, as if they were new.
-// Tasks that died only because they depend on these are revived too. It returns the IDs of all revived tasks.
+// Revive resubmits dead (permanently failed or canceled) tasks as if they were new: those with the given IDs,
+// or all of them if ids is empty. Tasks that died only because they depend on these are revived too. It
+// returns the IDs of all revived tasks.
+//
 // If a requested task depends on a task that would stay dead, Revive revives nothing and fails with
-// recipes.ErrBadData.
+// recipes.ErrBadData. A task whose payload was deleted cannot be revived. It causes the same error if it is
+// listed in ids, and is otherwise skipped.
 func Revive(ctx context.Context, c *ops.Conn, path string, ids []string) ([]string, error) {
 	p, _, err := openPool(ctx, c, path, false)
 	all := len(ids) == 0

@@ -19,12 +19,13 @@ import (
 
 // finishedAttempt is an attempt whose result has not been stored yet.
 type finishedAttempt struct {
-	node string // path of the task's descriptor, which ops deletes
+	node string // path of the task's descriptor, which the first of resultOps deletes
 	job  *assignment
-	ops  []wire.MultiOp
+	ops  []wire.MultiOp // the operations that store the result or requeue the task
 }
 
-// runSlot runs one task after the other until the worker takes no more.
+// runSlot is the loop of one of the worker's slots. It runs tasks one at a time until the worker stops taking
+// tasks, and calls stop on a fatal error.
 func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 	var last *finishedAttempt
 	for {
@@ -43,8 +44,9 @@ func (w *worker) runSlot(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// record stores the result of the last task and marks the next one as started, in one transaction. Either may
-// be nil. It reports whether the next task may start; if not, it was canceled or reassigned.
+// finishAndStart stores the result of the last task and marks the next task as started, in one transaction.
+// Either may be nil. It reports whether the caller may run next, which is not the case if that task was
+// canceled or reassigned.
 //
 // The transaction cannot be applied twice, because it deletes the last task's descriptor and requires version
 // 0 of the next one's.
@@ -62,7 +64,7 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 		at := failedPath(err)
 		switch {
 		case err == nil && next != nil:
-			next.Fence = results[len(results)-1].Stat.Czxid // another worker may have had the task since it was read
+			next.Fence = results[len(results)-1].Stat.Czxid // refresh the fencing token: the task may have moved to another worker and back
 			return true, nil
 		case err == nil:
 			return false, nil
@@ -72,8 +74,9 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 			if applied, err := w.applied(ctx, last, next); applied || err != nil {
 				return next != nil, err
 			}
-			// The transaction may have been applied anyway, and a task with the same ID assigned to this
-			// worker since.
+			// The transaction appears not to have been applied. It would look the same if it had been applied
+			// and a task with the same ID had since been assigned to this worker, so compare the czxids
+			// before retrying.
 			for verified := false; !verified; verified = err == nil {
 				if last, next, err = w.verifyAttempts(ctx, last, next); err != nil && !ops.Transient(err) {
 					return false, err
@@ -101,7 +104,8 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 	return false, nil
 }
 
-// applied syncs, and reports whether a transaction of record whose reply was lost has been applied.
+// wasApplied reports whether a finishAndStart transaction whose reply was lost took effect. After a sync, it
+// checks whether next is marked as started or, if next is nil, whether last's descriptor is gone.
 func (w *worker) applied(ctx context.Context, last *finishedAttempt, next *assignment) (bool, error) {
 	for {
 		err := w.c.Sync(ctx, w.path)
@@ -150,15 +154,15 @@ func (w *worker) runLeased(ctx context.Context, stop context.CancelCauseFunc, j 
 	return last
 }
 
-// runTask runs a task and returns the result to pass to record, or nil if the task was canceled or
-// reassigned.
+// runTask runs a task and returns the result to pass to finishAndStart. It returns nil if the result must be
+// discarded, because the task was taken from the worker, ctx is done, or the lease was lost.
 func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.jobs.start(j, cancel)
 	began := time.Now()
 	e := w.callDo(ctx, j.Job)
-	w.jobs.remove(j) // before storing the result, because the task may be assigned back immediately
+	w.jobs.remove(j) // do this before storing the result, because a failed task may be assigned to this worker again immediately
 	if ctx.Err() != nil || j.Lease.Err() != nil {
 		return nil
 	}
@@ -195,7 +199,8 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	return last
 }
 
-// callDo calls Do within the time limit.
+// callDo calls WorkerOptions.Do with a slot number and the per-task timeout. A failure after the timeout is
+// reported as a timeout.
 func (w *worker) callDo(ctx context.Context, j Job) Ending {
 	ctx, cancel := await.Within(ctx, w.Limit, context.DeadlineExceeded)
 	defer cancel()
@@ -219,7 +224,7 @@ func (p pool) markDeadOps(e *entry, end resultHeader, payload, output []byte) []
 		all = append(txn.Absent(p.subpath(tasks, e.id)), all[1:]...)
 	}
 	if e.deadDependency != "" {
-		all = append(all, txn.Exists(p.subpath(dead, e.deadDependency))) // it may have been revived meanwhile
+		all = append(all, txn.Exists(p.subpath(dead, e.deadDependency))) // fail if the dependency has been revived in the meantime
 	}
 	return all
 }

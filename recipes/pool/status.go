@@ -15,7 +15,7 @@ import (
 	"github.com/zooctl/zooctl/recipes"
 )
 
-// Status is the state of a pool.
+// Status holds a pool's workers and the number of tasks in each state.
 type Status struct {
 	Leader  string         `json:"leader,omitempty" yaml:"leader,omitempty"` // the worker that is the dispatcher
 	Waiting int            `json:"waiting" yaml:"waiting"`                   // tasks without a worker
@@ -24,7 +24,7 @@ type Status struct {
 	Done    int            `json:"done" yaml:"done"`
 	Dead    int            `json:"dead" yaml:"dead"`
 	Workers []WorkerStatus `json:"workers" yaml:"workers"`
-	Ends    int64          `json:"-" yaml:"-"` // a counter that increases whenever a task finishes
+	Ends    int64          `json:"-" yaml:"-"` // total number of results ever stored, including deleted ones
 }
 
 // WorkerStatus is the state of a worker.
@@ -38,7 +38,7 @@ type WorkerStatus struct {
 	Failing bool      `json:"failing,omitempty" yaml:"failing,omitempty"` // the worker is backing off, because tasks that failed on it succeeded elsewhere
 	Running int       `json:"running" yaml:"running"`
 	Ready   int       `json:"ready" yaml:"ready"` // tasks that are assigned but not started
-	Since   time.Time `json:"since" yaml:"since"`
+	Since   time.Time `json:"since" yaml:"since"` // when the worker joined the pool
 }
 
 // Look returns the current status of the pool at path.
@@ -113,7 +113,7 @@ func (p pool) dispatcherName(ctx context.Context) (string, error) {
 // States returns the names of all task states, in lifecycle order.
 func States() []string { return []string{"waiting", "ready", "running", "done", "dead"} }
 
-// Line summarizes one task in the result of [List].
+// Line summarizes one task. It is one row of the listing that [List] returns.
 type Line struct {
 	Task     string    `json:"task" yaml:"task"`
 	State    string    `json:"state" yaml:"state"`
@@ -127,7 +127,7 @@ type Line struct {
 	Input    string    `json:"input,omitempty" yaml:"input,omitempty"` // the start of a dead task's payload, as one line
 }
 
-// maxInput is the number of payload characters in [Line.Input].
+// maxInputPreview limits the number of payload characters in [Line.Input].
 const maxInput = 200
 
 // List returns the tasks that are in any of the given [States]. Unfinished tasks come first, in scheduling

@@ -31,12 +31,12 @@ const (
 // request.
 const MaxPayload = ops.MaxRequest - MaxOutput - 64<<10
 
-// Task is a task for a worker.
+// Task describes a unit of work to submit to a pool.
 type Task struct {
-	ID       string // if empty, Submit generates one
-	Payload  []byte // the input of the task
-	Priority int    // from 0 (most urgent) to MaxPriority
-	Tags     []string
+	ID       string   // if empty, Submit generates one
+	Payload  []byte   // the input of the task
+	Priority int      // from 0 (most urgent) to MaxPriority
+	Tags     []string // tags that a worker must have to run the task
 	After    []string // IDs of tasks that must be done first
 	Tries    int      // maximum number of attempts; 0 uses the pool's setting
 	Line     bool     // Payload is a line of text: a command reads it with a newline at the end
@@ -68,7 +68,7 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	var unfinished ops.Stat
 	var reads sync.WaitGroup // concurrent with reading the settings, to save round trips
 	reads.Go(func() { p.c.Prepare(ctx) })
-	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasks)) }) // only a warning depends on it
+	reads.Go(func() { unfinished, _, _ = c.Exists(ctx, p.subpath(tasks)) }) // errors are ignored, because the count is only used for a warning
 	set, err := p.open(ctx, true)
 	reads.Wait()
 	if err != nil {
@@ -102,8 +102,8 @@ func (s *Submitter) Submit(ctx context.Context, c *ops.Conn, path string, list [
 	return ids, nil
 }
 
-// batchTasks is the maximum number of tasks per transaction. After a lost reply, verifying each task takes a
-// round trip.
+// maxTasksPerBatch is the maximum number of tasks submitted in one transaction. It bounds the recovery from a
+// lost reply, which looks up the tasks one at a time.
 const batchTasks = 100
 
 // Check validates the task without contacting a server.
@@ -259,8 +259,8 @@ func (p pool) put(ctx context.Context, batch []Task, all []wire.MultiOp) error {
 	}
 }
 
-// wasSubmitted reports whether all tasks in batch were created by a single transaction with a zxid greater
-// than before. Their mere existence is not enough, since tasks with the same IDs may be older or come from
+// wasSubmitted reports whether all tasks in batch were created by a single transaction that is later than the
+// zxid before. Their mere existence is not enough, since tasks with the same IDs may be older or come from
 // another client.
 func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (bool, error) {
 	if err := p.c.Sync(ctx, p.path); err != nil {
@@ -276,7 +276,8 @@ func (p pool) wasSubmitted(ctx context.Context, batch []Task, before int64) (boo
 	return true, nil
 }
 
-// submittedAt returns the zxid at which the task with t's ID and payload was submitted, or 0.
+// submissionZxid returns the zxid at which the task with t's ID was submitted. It returns 0 if there is no
+// such task, or if the task is unfinished and has a different payload than t.
 func (p pool) submittedAt(ctx context.Context, t Task) (int64, error) {
 	payload, stat, err := p.c.Get(ctx, p.subpath(tasks, t.ID))
 	if err == nil && !bytes.Equal(payload, t.Payload) {

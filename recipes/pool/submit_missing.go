@@ -45,7 +45,7 @@ func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string,
 		if submitted = append(submitted, ids...); !errors.Is(err, ops.ErrNodeExists) {
 			return submitted, err
 		}
-		list, refusal = missing, err // another client has submitted one of them meanwhile
+		list, refusal = missing, err // another client submitted one of the tasks first; retry with the rest
 	}
 }
 

@@ -5,17 +5,18 @@ import (
 	"slices"
 )
 
-// The sizes above which a pool slows the servers down: they keep everything in memory, and send a znode or a list
-// of children in one reply. A queue has the same limits.
+// Thresholds above which a Submitter warns. A large pool slows ZooKeeper down, because the servers keep all
+// data in memory and send a znode's value or child list in a single reply. Package queue uses the same
+// numbers as limits.
 const (
 	manyTasks    = 10_000
 	largePayload = 256 << 10
 )
 
-// Submitter submits tasks, and warns if the pool gets more than 10,000 unfinished ones, or a payload of more than
-// 256 kB. One goroutine may use it at a time.
+// Submitter submits tasks, and warns if the pool would have more than 10,000 unfinished tasks or a payload
+// exceeds 256 kB. It is not safe for concurrent use.
 type Submitter struct {
-	// OnMessage, if set, gets each of the two warnings once.
+	// OnMessage, if set, receives the warnings. Each kind of warning is sent at most once.
 	OnMessage func(line string)
 
 	warnedOfCount, warnedOfSize bool

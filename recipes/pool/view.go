@@ -15,23 +15,24 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-// view is the dispatcher's copy of the pool's state. Only the goroutine of the dispatcher uses it;
-// watches set only the stale flags of its sources.
+// view is the dispatcher's cached copy of the pool's state. It has no mutex: it belongs to the dispatcher's
+// goroutine, and the concurrent reads in refresh each update a separate part. The goroutines that wait for
+// watch events only set the atomic stale flags and signal wake.
 type view struct {
 	pool
 
-	wake    chan struct{}   // gets a value when a source has changed
-	done    <-chan struct{} // closed when the dispatcher ends
+	wake    chan struct{}   // signaled when a watch fires
+	done    <-chan struct{} // closed when the dispatcher stops
 	watches sync.WaitGroup
 
-	workerList source             // cache state of present
-	present    []string           // the names of the running workers
-	members    map[string]*member // by name: the running workers, and dead ones that still have tasks
+	workerList source             // whether liveWorkers must be reread
+	present    []string           // the children of workers/
+	members    map[string]*member // by znode name: the live workers, and dead ones that have not been cleaned up yet
 
-	queue   source // cache state of the list of waiting tasks
+	queue   source // whether the children of waiting/ must be reread into backlog
 	backlog *backlog
 
-	everWaiting uint32 // number of children ever created in the waiting list, as of the last read
+	everWaiting uint32 // number of children ever created under waiting/, as of the last read
 }
 
 // source tracks whether a cached znode or child list has to be reread.
@@ -46,15 +47,15 @@ func (s *source) mustRead() bool { return s.stale.Load() && !time.Now().Before(s
 // member is the dispatcher's record of a worker.
 type member struct {
 	name        string
-	gone        bool // its session has ended
+	gone        bool // the worker's ephemeral znode no longer exists
 	profile     profile
-	assigned    map[string]bool   // the IDs of its tasks
+	assigned    map[string]bool   // IDs of the tasks assigned to the worker
 	descriptors map[string]*entry // cached descriptors of the tasks that the dispatcher has assigned or read
 
 	backoffCount int // number of tasks assigned since the worker started failing
 	backoffUntil time.Time
 
-	profileSource, tasksSource source
+	profileSource, tasksSource source // whether profile and assigned must be reread
 }
 
 func newView(p pool) *view {
@@ -83,7 +84,7 @@ func (v *view) addMember(name string) {
 	v.members[name] = m
 }
 
-// invalidate marks all sources as stale.
+// invalidate marks all cached state as stale, so that the next refresh rereads it.
 func (v *view) invalidate() {
 	v.workerList.stale.Store(true)
 	v.queue.stale.Store(true)
@@ -94,7 +95,7 @@ func (v *view) invalidate() {
 	}
 }
 
-// refresh concurrently rereads the stale sources that are due, until none remains.
+// refresh concurrently rereads the cached state that is stale and due for a read, until there is none left.
 func (v *view) refresh(ctx context.Context) error {
 	for {
 		var reads []func(context.Context) error
@@ -130,7 +131,8 @@ func (v *view) refresh(ctx context.Context) error {
 	}
 }
 
-// runConcurrently calls functions at the same time, and returns the first error in their order.
+// runConcurrently runs all calls concurrently and waits for them. If several fail, it returns the error of
+// the call with the lowest index.
 func runConcurrently(ctx context.Context, calls []func(context.Context) error) error {
 	errs := make([]error, len(calls))
 	var all sync.WaitGroup
@@ -162,12 +164,13 @@ func set(names []string) map[string]bool {
 	return s
 }
 
-// deadWorkers returns the dead workers whose tasks have not been given to others.
+// deadWorkers returns the workers that have exited or crashed and that the dispatcher has not cleaned up yet.
 func (v *view) deadWorkers() []*member {
 	return slices.DeleteFunc(slices.Collect(maps.Values(v.members)), func(m *member) bool { return !m.gone })
 }
 
-// list returns the children of a znode, and marks s as stale at their next change.
+// watchChildren returns the children of the znode at v.subpath(names...), and sets a watch that marks s as
+// stale when they change.
 func (v *view) list(ctx context.Context, s *source, names ...string) ([]string, error) {
 	s.stale.Store(false)
 	list, stat, events, err := v.c.ChildrenW(ctx, v.subpath(names...))
@@ -175,15 +178,17 @@ func (v *view) list(ctx context.Context, s *source, names ...string) ([]string, 
 	return list, v.markAtEvent(s, events, err)
 }
 
-// findMissedEvents marks lists as stale that have changed without an event. A server sends none to a client that
-// may not read the znode at that moment.
+// findMissedEvents invalidates the whole view if a watched child list has changed since it was read, or
+// cannot be checked. A change can go unreported, because a server drops the watch event if the client lacks
+// read permission at that moment.
 func (v *view) findMissedEvents(ctx context.Context) {
 	lists := map[string]*source{v.subpath(waiting): &v.queue, v.subpath(workers): &v.workerList}
 	for name, m := range v.members {
 		lists[v.subpath(given, name)] = &m.tasksSource
 	}
 	for path, s := range lists {
-		// ClickHouse Keeper does not update pzxid when a child is deleted.
+		// Compare the child count too, because ClickHouse Keeper does not update pzxid when a child is
+		// deleted.
 		if stat, _, err := v.c.Exists(ctx, path); err != nil || stat.Pzxid != s.stat.Pzxid || stat.NumChildren != s.stat.NumChildren {
 			v.invalidate()
 			return
@@ -191,8 +196,9 @@ func (v *view) findMissedEvents(ctx context.Context) {
 	}
 }
 
-// markAtEvent marks s as stale when the watch fires. err is the result of the read that set the watch; a
-// missing znode has no watch.
+// markStaleOnEvent arranges for s to be marked as stale, and the dispatcher to be woken, when the watch
+// fires. err is the error from the read that set the watch. ErrNoNode is ignored; any other error marks s as
+// stale immediately and is returned.
 func (v *view) markAtEvent(s *source, events <-chan ops.Event, err error) error {
 	if errors.Is(err, ops.ErrNoNode) {
 		return nil
@@ -222,21 +228,23 @@ func (v *view) readProfile(ctx context.Context, m *member) error {
 	if err == nil {
 		m.profile = profile{} // reset first, because false fields are omitted from the JSON
 		if json.Unmarshal(data, &m.profile) != nil {
-			m.profile = profile{} // without slots it gets no tasks
+			m.profile = profile{} // treat an invalid profile as a worker with no slots, which gets no tasks
 		}
 	}
 	return v.markAtEvent(&m.profileSource, events, err)
 }
 
-// After a list of more than longList names was read, the pause before the next read is
-// longListPause times as long as the read, so that reading takes 10 % of the time at most.
+// Rereading a long child list is throttled. After a read of more than longListThreshold names, the next read
+// is delayed by longListPauseFactor times the duration of the read, so that reading takes at most 10% of the
+// time.
 const (
 	longList      = 500
 	longListPause = 9
 )
 
-// hasHiddenChanges reports whether more znodes were created in the waiting list since the last read than
-// there are new names. If so, a known ID may now refer to a different task.
+// hasHiddenChanges reports whether more znodes were created under waiting/ since the last call than there are
+// new IDs in listed. If so, a task may have been deleted and recreated under a known ID, so that its cached
+// descriptor is stale.
 func (v *view) hasHiddenChanges(listed map[string]bool) bool {
 	visible := uint32(0)
 	for id := range listed {
@@ -264,6 +272,7 @@ func (v *view) forgetReplaced(ctx context.Context) error {
 	return nil
 }
 
+// readWaitingTasks rereads the children of waiting/ and updates the backlog.
 func (v *view) readQueue(ctx context.Context) error {
 	began := time.Now()
 	names, err := v.list(ctx, &v.queue, waiting)
@@ -280,7 +289,8 @@ func (v *view) readQueue(ctx context.Context) error {
 	return err
 }
 
-// updateBacklog reads the tasks that are new among the waiting ones, and forgets those that have gone.
+// updateBacklog makes the backlog match names, the current children of waiting/. It reads the descriptors of
+// new tasks and removes tasks that are no longer listed. The caller must reindex the backlog afterwards.
 func (v *view) updateBacklog(ctx context.Context, names []string) error {
 	listed, fresh := set(names), []string(nil)
 	if v.hasHiddenChanges(listed) {
@@ -314,7 +324,8 @@ var retryBackoff = job.Backoff{First: 200 * time.Millisecond, Longest: time.Minu
 // longestSleep is the time after which an idle dispatcher looks for changes that no event has reported.
 const longestSleep = time.Minute
 
-// nextWakeup returns the time until a backoff elapses or a list must be reread.
+// nextWakeup returns the time until a task's or worker's backoff elapses or a throttled read is due, but at
+// most maxIdleWait.
 func (v *view) nextWakeup() time.Duration {
 	wait := longestSleep
 	if v.queue.stale.Load() {

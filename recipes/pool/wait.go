@@ -22,7 +22,7 @@ func Wait(ctx context.Context, c *ops.Conn, path string, ids []string, limit tim
 	return w.Wait(ctx, c, limit)
 }
 
-// Waiter is [Wait] with options.
+// Waiter is a configurable form of [Wait] that can be resumed on a new session.
 type Waiter struct {
 	Path  string
 	Tasks []string // if empty, all tasks in the pool
@@ -34,11 +34,11 @@ type Waiter struct {
 
 	reported map[string]int64 // the zxid of each result passed to OnResult, by path
 
-	unseen  map[string]bool // if Tasks is empty: tasks seen unfinished whose results have not been reported
-	removed uint32          // how many dead tasks had been forgotten or revived when the wait began
+	unseen  map[string]bool // IDs seen as unfinished whose results are still outstanding; used only if Tasks is empty
+	removed uint32          // the result of removedDeadTasks when the wait began
 }
 
-// Wait waits as the function [Wait] does. After the loss of a session, call it again with a new one.
+// Wait is like the function [Wait]. If the session is lost, call it again with a new session to resume.
 func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]Result, error) {
 	if err := c.Sync(ctx, w.Path); err != nil {
 		return nil, err
@@ -71,18 +71,19 @@ func (w *Waiter) Wait(ctx context.Context, c *ops.Conn, limit time.Duration) ([]
 			}
 			return list, w.checkComplete(ctx, p, list)
 		}
-		// A dead task was revived before its result was read.
+		// A result disappeared before it could be read, for example because its task was revived. Wait again.
 	}
 }
 
-// removedDeadTasks returns how many dead tasks have ever been forgotten or revived.
+// removedDeadTasks returns how many znodes have ever been deleted from dead/, normally by [Forget] or
+// [Revive].
 func (p pool) removedDeadTasks(ctx context.Context) (uint32, error) {
 	stat, err := p.c.Stat(ctx, p.subpath(dead))
 	return createdChildren(stat) - uint32(stat.NumChildren), err
 }
 
-// checkComplete fails if another client deleted a result before the waiter saw it, and that task may have
-// been dead.
+// checkNoMissedFailure prevents Wait from overlooking a failed task. It fails if a task that the waiter saw
+// has no result, and another client has deleted a dead task's result during the wait.
 func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error {
 	for _, r := range list {
 		delete(w.unseen, r.Task)
@@ -132,7 +133,7 @@ func (w *Waiter) await(ctx context.Context, p pool) (halted bool, err error) {
 }
 
 // earlyResults returns the paths of the results that Halt or OnResult needs while other tasks are still
-// unfinished. closed lists the IDs in w.Tasks that have finished.
+// unfinished. finishedIDs lists the IDs in w.Tasks that have finished.
 func (w *Waiter) earlyResults(ctx context.Context, p pool, closed []string) ([]string, error) {
 	switch {
 	case w.OnResult == nil && !w.Halt:
@@ -163,7 +164,7 @@ func (p pool) resultPathsOf(ctx context.Context, ids []string) ([]string, error)
 	return nodes, nil
 }
 
-// results returns the results of the tasks that have ended.
+// results returns the results that exist so far for the awaited tasks.
 func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 	if len(w.Tasks) == 0 {
 		return p.endedResults(ctx, done, dead)
@@ -177,7 +178,8 @@ func (w *Waiter) results(ctx context.Context, p pool) ([]Result, error) {
 
 // reportNew reads the results at nodes and passes the new ones to OnResult.
 func (w *Waiter) reportNew(ctx context.Context, p pool, nodes []string) error {
-	// A revived task can die again, which is a new result at the same path.
+	// Stop tracking deleted results: a revived task can fail again, which creates a new result at the same
+	// path.
 	existing := set(nodes)
 	maps.DeleteFunc(w.reported, func(node string, _ int64) bool { return !existing[node] })
 	nodes = slices.DeleteFunc(nodes, func(node string) bool { return w.reported[node] != 0 })

@@ -26,24 +26,25 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// WorkerOptions are the options of Work.
+// WorkerOptions configure [Work].
 type WorkerOptions struct {
 	Name       string        // display name; defaults to "host:pid"
 	Slots      int           // number of tasks to run concurrently; 0 means 1
 	Tags       []string      // capabilities that tasks can require
 	NeverLead  bool          // never become the dispatcher; a pool needs at least one worker that can
-	Grace      time.Duration // see lease.Keep
+	Grace      time.Duration // time that a task has to stop after its lease is lost; see [lease.Keep]
 	Limit      time.Duration // per-task timeout, after which Do's context is canceled; 0 means none
-	UntilEmpty bool          // return when all tasks of the pool have ended
+	UntilEmpty bool          // return when all tasks in the pool have finished
 
 	// Do runs a task. It is called from Slots goroutines. ctx is canceled when the task is canceled or the
-	// worker must stop immediately. Work then waits for Do and ignores its result.
+	// worker must stop immediately; Work then waits for Do and ignores its result. ctx also expires after
+	// Limit, but in that case the attempt counts.
 	Do func(ctx context.Context, j Job) Ending
 	// Closing Drain makes the worker stop taking tasks and return once the running ones have finished. It may
 	// be nil.
 	Drain <-chan struct{}
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
@@ -52,9 +53,9 @@ type WorkerOptions struct {
 	MayLead bool
 }
 
-// Job is a task that a worker runs.
+// Job describes one attempt at a task. It is passed to [WorkerOptions.Do].
 type Job struct {
-	Task    string // its ID
+	Task    string // the task ID
 	Payload []byte
 	Line    bool         // the payload is a line of text: see [Task.Line]
 	Try     int          // attempt number, starting at 1; postponed runs count too
@@ -70,25 +71,26 @@ type Job struct {
 // reaches its attempt limit.
 type Ending struct {
 	Code   int
-	Why    string // the reason of a failure, in a few words
+	Why    string // a short failure reason
 	Output []byte // the tail of the output, at most Job.Output bytes
 	Cut    int64  // number of output bytes discarded before Output
 	// Err, if set, means that this worker is unable to run tasks. The task is returned to the pool without
-	// counting the attempt, and Work returns Err once the running tasks have finished.
+	// counting the attempt. Once the running tasks have finished, Work returns Err, or nil if Err matches
+	// context.Canceled.
 	Err error
 }
 
-// profile is the data of a worker's znode, as JSON.
+// workerProfile describes a worker to the dispatcher. It is stored as JSON in workers/WORKER.
 type profile struct {
 	Host    string   `json:"host"`
 	Pid     int      `json:"pid"`
 	Slots   int      `json:"slots"`
 	Tags    []string `json:"tags,omitempty"`
-	Drain   bool     `json:"drain,omitempty"`   // it takes no more tasks
+	Drain   bool     `json:"drain,omitempty"`   // the worker takes no new tasks
 	Failing bool     `json:"failing,omitempty"` // tasks that failed here succeeded elsewhere, so the dispatcher throttles this worker
 }
 
-// worker is one worker on one session.
+// worker holds the state of one call to [Work].
 type worker struct {
 	pool
 	WorkerOptions
@@ -100,15 +102,16 @@ type worker struct {
 	slots    job.Slots
 
 	health *job.Health
-	retire context.CancelCauseFunc // drains the worker; Work then returns the cause, which may be nil
+	retire context.CancelCauseFunc // stops taking tasks; Work returns the cause, which may be nil, after the running tasks finish
 }
 
-// Work runs tasks of a pool until the worker is drained or ctx ends, and then returns nil. It
-// creates a missing pool. Other workers get the tasks that it has not finished.
+// Work runs a worker for the pool at path, and creates the pool if necessary. It returns nil when the worker
+// has been drained, when ctx is done or, with opts.UntilEmpty, when all tasks have finished. The worker's
+// unfinished tasks are reassigned to other workers.
 //
-// The error is recipes.ErrBusy if there is a worker with the same name. It is
-// ops.ErrSessionExpired if the session is lost: all calls of Do have returned then, and the caller
-// may call Work again with a new session.
+// The error is recipes.ErrBusy if another process has a worker with the same name. It is
+// ops.ErrSessionExpired if the session is lost. All calls to Do have returned by then, and the caller may
+// call Work again with a new session.
 func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) error {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.Do == nil {
@@ -117,7 +120,7 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	w := &worker{pool: newPool(c, path), WorkerOptions: opts, health: job.NewHealth()}
 	w.jobs.init()
 	err := w.join(ctx)
-	for reread.ShouldRetry(ctx, err) { // until the session ends
+	for reread.ShouldRetry(ctx, err) { // retry while no server is reachable
 		err = w.join(ctx)
 	}
 	if err != nil {
@@ -164,11 +167,12 @@ func Work(ctx context.Context, c *ops.Conn, path string, opts WorkerOptions) err
 	return fault
 }
 
-// sessionLost returns the error with which a worker asks for a new session.
+// sessionLostError returns an error that has the message of its argument and matches ops.ErrSessionExpired,
+// so that the caller of Work continues with a new session.
 func sessionLost(why error) error { return errtext.New(ops.ErrSessionExpired, "%v", why) }
 
-// errRemoved means that the znodes of the worker were deleted, so that the dispatcher gives its
-// tasks to others.
+// errWorkerRemoved means that another client has deleted workers/WORKER or given/WORKER, so this worker no
+// longer owns any tasks.
 var errRemoved = errtext.New(ops.ErrSessionExpired, "the dispatcher considers this worker dead")
 
 func (w *worker) notify(format string, args ...any) {
@@ -177,8 +181,8 @@ func (w *worker) notify(format string, args ...any) {
 	}
 }
 
-// join creates the znode of the worker and the parent of its tasks. Their name is unique, so that
-// a restarted worker is not taken for the dead one.
+// join opens the pool and registers the worker by creating workers/WORKER and given/WORKER. The znode name
+// has a random suffix, so that a restarted worker is not mistaken for its dead predecessor.
 func (w *worker) join(ctx context.Context) (err error) {
 	_, w.settings, err = openPool(ctx, w.c.Conn, w.path, false)
 	if errors.Is(err, ops.ErrNoNode) {
@@ -201,13 +205,13 @@ func (w *worker) join(ctx context.Context) (err error) {
 	if err := w.checkName(ctx, name); err != nil {
 		return err
 	}
-	if w.name == "" { // otherwise an earlier call may have created the znodes
+	if w.name == "" { // a retry keeps the name, because the earlier call may have created the znodes
 		w.name = name + "." + strings.ToLower(rand.Text()[:8])
 	}
 	node := txn.Ephemeral(w.subpath(workers, w.name), marshalJSON(w.me))
 	for {
 		_, err := w.c.Multi(ctx, []wire.MultiOp{node, txn.Create(w.subpath(given, w.name), nil)})
-		if err == nil || errors.Is(err, ops.ErrNodeExists) { // an earlier attempt was applied: the name is unique
+		if err == nil || errors.Is(err, ops.ErrNodeExists) { // the name is unique, so ErrNodeExists means that an earlier attempt succeeded
 			return nil
 		}
 		if !errors.Is(err, ops.ErrOutcomeUnknown) || ctx.Err() != nil {
@@ -216,8 +220,8 @@ func (w *worker) join(ctx context.Context) (err error) {
 	}
 }
 
-// checkName fails if another process has a worker with the name. A worker of this process may
-// still be there, on a lost session that has not expired.
+// checkNameUnused fails if another process runs a worker with this display name. A worker of this process is
+// ignored, because its znode may be left over from a lost session that has not expired yet.
 func (w *worker) checkName(ctx context.Context, name string) error {
 	names, err := w.children(ctx, workers)
 	if err != nil {
@@ -239,8 +243,8 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 	return nil
 }
 
-// leave gives the worker's tasks back and deletes its znodes. If that fails, the dispatcher does
-// it after the session has ended.
+// leave moves the worker's tasks back to waiting/ and deletes the worker's znodes. If that fails, the
+// dispatcher cleans up after the session has ended.
 func (w *worker) leave(ctx context.Context) {
 	if !w.c.Connected() {
 		_ = w.c.Close() // the session expires even if this fails
@@ -251,8 +255,9 @@ func (w *worker) leave(ctx context.Context) {
 	w.giveBack(ctx, func(*entry) bool { return true }, txn.Delete(w.subpath(given, w.name)), txn.Delete(w.subpath(workers, w.name)))
 }
 
-// giveBack returns the tasks selected by filter to the waiting list, in one transaction with the operations in more. It
-// retries until it succeeds, the dispatcher has reassigned the tasks, or ctx is done.
+// requeueTasks moves the worker's tasks that match filter back to waiting/, in one transaction with the extra
+// operations. It retries until it succeeds, given/WORKER turns out to be deleted, the session ends, or ctx is
+// done.
 func (w *worker) giveBack(ctx context.Context, filter func(*entry) bool, more ...wire.MultiOp) {
 	var pause await.Backoff
 	for ctx.Err() == nil && w.c.Err() == nil {
@@ -278,8 +283,9 @@ func (w *worker) giveBack(ctx context.Context, filter func(*entry) bool, more ..
 	}
 }
 
-// awaitDrain stops taking tasks once [Drain] has changed the worker's znode. It stops the worker
-// if that znode is deleted.
+// watchRemoteDrain watches the worker's znode until its Drain flag is set, for example by [Drain] in another
+// process. It then stops taking tasks and requeues the unstarted ones. It calls stop if the znode is deleted
+// first.
 func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	var pause await.Backoff
 	for ctx.Err() == nil {
@@ -294,7 +300,7 @@ func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 		var current profile
 		if json.Unmarshal(data, &current) == nil && current.Drain {
 			w.jobs.close()
-			w.giveBack(ctx, func(e *entry) bool { return !e.started() }) // do this now, because the running tasks may take long
+			w.giveBack(ctx, func(e *entry) bool { return !e.started() }) // do not make them wait for the running tasks
 			return
 		}
 		select {
@@ -304,7 +310,8 @@ func (w *worker) awaitDrain(ctx context.Context, stop context.CancelCauseFunc) {
 	}
 }
 
-// drain stops taking tasks once WorkerOptions.Drain or retired is closed, and tells the dispatcher.
+// watchLocalDrain waits until WorkerOptions.Drain or drainRequested is closed. It then stops taking tasks and
+// sets the Drain flag in the worker's znode, so that the dispatcher assigns no more.
 func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 	select {
 	case <-retired:
@@ -318,8 +325,7 @@ func (w *worker) drain(ctx context.Context, retired <-chan struct{}) {
 	w.jobs.close()
 	current := w.me
 	current.Drain = true
-	// If this fails, the dispatcher goes on giving tasks to the worker, which gives them back when
-	// it leaves.
+	// If this fails, the dispatcher may assign more tasks, which the worker requeues when it exits.
 	_, _ = w.c.Set(ctx, w.subpath(workers, w.name), marshalJSON(current), ops.Any)
 }
 

@@ -41,9 +41,10 @@ func (q *Queue) Clear(ctx context.Context) (deleted, kept int, err error) {
 	return int(gone.Load()), int(claimed.Load()), err
 }
 
-// announceClear touches the workers/ znode. From its mzxid, workers can see that an older item may have been
-// cleared rather than completed by another worker. This is best effort: it does nothing if the znode is
-// missing or not writable.
+// announceClear records the time of a Clear by writing to the workers/ znode. A worker normally concludes
+// that it is faulty if items that failed on it disappear, since other workers must have completed them. The
+// mzxid of workers/ tells it that older items may have been cleared instead. announceClear does nothing if
+// the znode is missing or not writable.
 func (q *Queue) announceClear(ctx context.Context) error {
 	write := []ops.Op{ops.SetOp(q.metaPath(recipelayout.QueueWorkers), nil, ops.Any)}
 	err := q.write(ctx, write, func() (bool, error) { return false, nil }) // safe to retry
@@ -62,8 +63,9 @@ func (q *Queue) lastClear(ctx context.Context) (int64, error) {
 	return stat.Mzxid, err
 }
 
-// deleteUnclaimed deletes an entry and, if delay is not "", its delay znode. It fails with ops.ErrNodeExists
-// if a consumer has claimed the entry.
+// deleteUnclaimed deletes the item with the given znode name. delay is the name of the item's znode under
+// delayed/, which is deleted too, or "" if there is none. It fails with ops.ErrNodeExists if a consumer has
+// claimed the item.
 func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
 	path, claim := q.entryPath(name), q.claimPath(name)
 	if delay != "" {
@@ -71,7 +73,7 @@ func (q *Queue) deleteUnclaimed(ctx context.Context, name, delay string) error {
 		if err := q.write(ctx, all, q.isDeleted(ctx, path)); !errors.Is(err, ops.ErrNoNode) {
 			return err
 		}
-		// The delay has ended meanwhile.
+		// The delay has probably just elapsed, so treat the item as an ordinary one.
 	}
 	return q.write(ctx, []ops.Op{txn.Create(claim, nil), txn.Delete(claim), txn.Delete(path)}, q.isDeleted(ctx, path))
 }

@@ -25,10 +25,10 @@ import (
 // number of buckets is halved after each second without a collision.
 type Consumer struct {
 	q            *Queue
-	list         []entry       // the entries that were free when the list was read, in order
+	list         []entry       // cached list of the unclaimed entries, in delivery order
 	cursor       int           // entries before this index are taken or belong to other buckets
 	readAt       time.Time     // when the list was read; zero if it must be read again
-	used         bool          // the consumer has tried an entry of the list
+	used         bool          // an entry has been picked since the list was read
 	totalEntries int           // total number of entries when the list was read
 	nextDue      time.Duration // time from readAt until the first delay ends; 0 if there is none
 
@@ -37,7 +37,8 @@ type Consumer struct {
 	collidedAt time.Time // time of the last collision, or of the last halving of buckets
 	collisions int       // number of consecutive collisions
 
-	// leftToOthers, if set, selects entries that this consumer should skip for now.
+	// entriesToSkip, if set, returns the names of the entries that this consumer should leave to other
+	// consumers for now.
 	leftToOthers func(context.Context, []entry) (map[string]bool, error)
 	recheck      time.Duration // delay before rereading the list; 0 if no entries were skipped
 
@@ -50,7 +51,7 @@ const (
 	maxBuckets          = 256
 	bucketDecayInterval = time.Second      // collision-free time after which the number of buckets is halved
 	listMaxAge          = time.Second      // age at which the cached list is reread
-	maxAgePerItem       = time.Millisecond // added to listMaxAge for each entry, because long lists are slow
+	maxAgePerItem       = time.Millisecond // added to listMaxAge for each entry, because a long list is expensive to reread
 	maxCollisions       = 4                // consecutive collisions after which the list is reread
 )
 
@@ -111,7 +112,7 @@ func (k *Consumer) pickNames(limit int) (names []string) {
 // transaction, so that losing one entry to another consumer does not fail the rest.
 func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) > 1 {
-		k.q.c.Prepare(ctx) // or each claim would read the ACL
+		k.q.c.Prepare(ctx) // prefetch the queue's ACL, so that the concurrent claims do not each read it
 	}
 	items := make([]*Item, len(names))
 	var collided, divided atomic.Bool
@@ -148,7 +149,7 @@ func (k *Consumer) claimEach(ctx context.Context, names []string) ([]*Item, erro
 // minRecheck is the minimum interval between rereads of a list with skipped entries.
 const minRecheck = 250 * time.Millisecond
 
-// refreshOwn calls refresh and then removes the entries selected by leftToOthers.
+// refreshAndFilter rereads the cached list and then removes the entries selected by entriesToSkip.
 func (k *Consumer) refreshOwn(ctx context.Context) error {
 	began := time.Now()
 	k.recheck = 0
@@ -177,8 +178,8 @@ func (k *Consumer) waitForItems(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// checkLayout fails if a queue that looks empty has another layout, and with ErrNone if there is no
-// queue yet.
+// checkLayout is called when the queue appears to be empty. It fails with ErrLayout if the items are stored
+// in a different layout, and with ErrNone if the queue does not exist.
 func (k *Consumer) checkLayout(ctx context.Context) error {
 	if k.layoutChecked {
 		return nil
@@ -228,9 +229,9 @@ func (k *Consumer) recordCollision() {
 	k.bucket, k.cursor = rand.Uint32(), 0
 }
 
-// open decodes an item that was just claimed, and reports whether the caller can work on it. A znode
-// with several items is replaced by one znode for each. One that cannot be decoded becomes a dead
-// letter.
+// decodeOrReplace decodes an item that was just claimed, and reports whether the caller can work on it. It
+// returns false if it had to replace the znode instead. A Curator znode that contains several items is split
+// into one znode per item, and a znode that cannot be decoded becomes a dead letter.
 func (i *Item) open(ctx context.Context) (bool, error) {
 	items, err := i.q.layout.unpack(i.raw)
 	if err == nil && len(items) == 1 {
@@ -249,7 +250,7 @@ func (i *Item) open(ctx context.Context) (bool, error) {
 		err = i.releaseClaim(ctx, parts...)
 	}
 	if errors.Is(err, ErrNotClaimed) || errors.Is(err, ErrBad) {
-		err = nil // another consumer has the item now
+		err = nil // the claim or the item is gone, so there is nothing left to do
 	}
 	return false, err
 }
@@ -267,10 +268,10 @@ func (k *Consumer) nextItems(ctx context.Context, drain bool, capacity func() in
 		items, err := k.tryClaim(ctx, drain, capacity()) // without drain, a watch reports later pushes
 		switch {
 		case err == nil, !errors.Is(err, ErrEmpty), drain && k.totalEntries == 0:
-			// The next waiting consumer must now watch the queue.
+			// Leave the wait queue of idle consumers, so that the next one starts watching for items.
 			if bad := k.idle.leave(ctx); bad != nil && err == nil {
 				last, cancel := k.q.cleanupContext(ctx)
-				// If this fails, the end of the session deletes the claims.
+				// If this fails, the claims are deleted when the session ends.
 				_ = forEachConcurrently(items, func(_ int, i **Item) error { return (*i).Release(last) })
 				cancel()
 				return nil, bad

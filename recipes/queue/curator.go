@@ -5,14 +5,15 @@ import (
 	"fmt"
 )
 
-// Curator's encoding is a version, a tag and a length before each item, and a tag at the end.
+// Curator encodes queue items as a 4-byte version, then itemTag, a 4-byte length and the data for each item,
+// and finally endTag.
 const (
 	curatorVersion = 0x00010001
 	itemTag        = 1
 	endTag         = 2
 )
 
-// pack returns the data of an item's znode.
+// encodeItem returns the znode data that stores item in layout l.
 func (l Layout) pack(item []byte) []byte {
 	if !l.framed() {
 		return item
@@ -22,7 +23,7 @@ func (l Layout) pack(item []byte) []byte {
 	return append(append(b, item...), endTag)
 }
 
-// unpack returns the items in the data of a znode: Curator may put several into one.
+// decodeItems returns the items stored in a znode's data. Curator may store several items in one znode.
 func (l Layout) unpack(b []byte) ([][]byte, error) {
 	if !l.framed() {
 		return [][]byte{b}, nil

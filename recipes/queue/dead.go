@@ -21,7 +21,7 @@ type Letter struct {
 	Reason string    `json:"reason"`         // why the item failed
 	Tries  int       `json:"tries"`          // number of attempts
 	At     time.Time `json:"at"`             // when the item became a dead letter
-	Line   bool      `json:"line,omitempty"` // it is a line of text: see PushOptions.Lines
+	Line   bool      `json:"line,omitempty"` // the item is a line of text; see PushOptions.Lines
 
 	raw []byte // the data of the item's znode
 	err error  // why the letter cannot be read
@@ -45,7 +45,7 @@ func decode(name string, data []byte) Letter {
 	return l
 }
 
-// Err returns why the letter cannot be read, or nil.
+// Err returns the error from decoding the dead letter, or nil.
 func (l *Letter) Err() error { return l.err }
 
 // Data returns the item stored in a dead letter, or the raw data if it cannot be decoded.
@@ -56,8 +56,8 @@ func (q *Queue) Data(l Letter) []byte {
 	return l.raw
 }
 
-// Letters returns the dead letters with the given names, or all, oldest first. [Letter.Err] tells
-// whether a letter could be read.
+// Letters returns the dead letters with the given names. If names is empty, it returns all dead letters,
+// oldest first. A letter that cannot be decoded is included, with a non-nil [Letter.Err].
 func (q *Queue) Letters(ctx context.Context, names []string) ([]Letter, error) {
 	all := len(names) == 0
 	if all {
@@ -106,7 +106,8 @@ func (q *Queue) Forget(ctx context.Context, l Letter) error {
 	return q.write(ctx, []wire.MultiOp{txn.Delete(path)}, q.isDeleted(ctx, path))
 }
 
-// isDeleted returns a function that reports whether a transaction that deletes path was applied.
+// appliedIfDeleted returns a callback for Queue.write, for a transaction that deletes path. The callback
+// reports the transaction as applied if path no longer exists.
 func (q *Queue) isDeleted(ctx context.Context, path string) func() (bool, error) {
 	return func() (bool, error) {
 		_, ok, err := q.c.Exists(ctx, path)

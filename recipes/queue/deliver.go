@@ -14,7 +14,7 @@ import (
 // claimed items are unavailable to other consumers, and items that were already read may be redelivered if
 // this process is killed.
 const (
-	maxBatch      = 256                    // items
+	maxBatch      = 256                    // number of items
 	maxBatchBytes = 1 << 20                // estimated from the mean item size of the previous batch
 	maxBatchTime  = 100 * time.Millisecond // time spent delivering one batch
 )
@@ -43,7 +43,7 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 		err = errors.Join(err, openErr, k.q.finish(last, batch[:n]), forEachConcurrently(batch[n:], func(_ int, i **Item) error { return (*i).Release(last) }))
 		cancel()
 		if n < len(batch) {
-			k.readAt = time.Time{} // the released items come first again
+			k.readAt = time.Time{} // force a reread, so that the released items are delivered next
 		}
 		delivered += n
 		if err != nil || delivered == limit {
@@ -66,8 +66,8 @@ func (k *Consumer) Deliver(ctx context.Context, item *Item, limit int, f func(*I
 	}
 }
 
-// tryBatch claims up to size of the next items, or fails with ErrEmpty if there is none. If an entry can
-// be neither used nor set aside, tryBatch returns the error together with the other items.
+// tryClaimBatch claims up to size items without waiting, or fails with ErrEmpty if there are none. If
+// decodeOrReplace fails for an item, tryClaimBatch returns that error together with the usable items.
 func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	first, err := k.TryNext(ctx)
 	if err != nil {
@@ -92,7 +92,8 @@ func (k *Consumer) tryBatch(ctx context.Context, size int) ([]*Item, error) {
 	return batch, openErr
 }
 
-// takeAll claims entries in one transaction: all, or none if one of them is gone or claimed.
+// claimAll claims the named entries in one transaction. It claims none of them if any is missing or already
+// claimed.
 func (q *Queue) takeAll(ctx context.Context, names []string) ([]*Item, error) {
 	if len(names) == 0 {
 		return nil, nil

@@ -10,8 +10,8 @@ import (
 	"github.com/zooctl/zooctl/recipes/lease"
 )
 
-// The errors of a queue. Test for them with errors.Is. Most of them wrap an error that all recipes
-// share.
+// Errors returned by this package. Test for them with errors.Is. Most of them also match a more general error
+// from package recipes, lease or ops.
 var (
 	// ErrOptions means that the layout does not support an option.
 	ErrOptions = errors.New("option not supported by this layout")
@@ -31,7 +31,8 @@ var (
 	ErrClaimUnconfirmed = errtext.New(ops.ErrOutcomeUnknown, "no server has confirmed the claim on an item; the item stays in the queue")
 	// ErrBad means that there is unexpected data under the path of a queue. It matches [recipes.ErrBadData].
 	ErrBad = newError(recipes.ErrBadData, "unexpected data under the path of the queue")
-	// ErrLayout means that the queue has another layout. It matches ErrBad.
+	// ErrLayout means that the existing items use a different [Layout] than the one requested. It matches
+	// ErrBad.
 	ErrLayout = newError(ErrBad, "the queue has another layout")
 )
 

@@ -13,7 +13,8 @@ import (
 
 var errHalted = errtext.New(recipes.ErrHalted, "halted: the queue has a dead letter")
 
-// checkHalt fails with errHalted if the worker must halt.
+// checkHalt returns errHalted if WorkOptions.Halt is set and the queue has a dead letter, which is an item
+// that failed permanently.
 func (w *worker) checkHalt(ctx context.Context) error {
 	if !w.Halt {
 		return nil
@@ -27,7 +28,7 @@ func (w *worker) checkHalt(ctx context.Context) error {
 	})
 }
 
-// awaitHalt returns errHalted when any worker has made a dead letter.
+// awaitHalt blocks until the queue has a dead letter, from any worker, and then returns errHalted.
 func (w *worker) awaitHalt(ctx context.Context) error {
 	dir := w.q.metaPath(recipelayout.QueueDead)
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {

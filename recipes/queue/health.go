@@ -12,10 +12,12 @@ import (
 	"github.com/zooctl/zooctl/recipes/internal/job"
 )
 
-// maxFailures bounds the number of failures that a worker remembers. It exceeds MaxEntries.
+// maxFailures is the size at which a failureLog is cleared. It exceeds MaxEntries, so the log can hold a
+// failure for every item of a full queue.
 const maxFailures = 20_000
 
-// failures are the items that have failed on a worker, by name.
+// failureLog records the items that have failed on this worker, keyed by znode name. It is safe for
+// concurrent use.
 type failures struct {
 	mu    sync.Mutex
 	items map[string]failure
@@ -42,9 +44,9 @@ func (f *failures) get(name string) (failure, bool) {
 	return last, ok
 }
 
-// leftToOthers returns the entries that this worker should skip for now. After an item fails here, the worker
-// skips it until it has been claimed as many more times as there are other healthy workers. Retries therefore
-// rotate, and the worker that attempted the item longest ago can take it.
+// entriesToSkip returns the entries that this worker should leave to other workers for now. If an item has
+// failed here and there are n other healthy workers, this worker skips the item until it has been claimed n
+// more times. Retries therefore rotate among the workers.
 func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]bool, error) {
 	var paths []string
 	for _, e := range list {
@@ -70,7 +72,8 @@ func (w *worker) leftToOthers(ctx context.Context, list []entry) (map[string]boo
 	return left, err
 }
 
-// healthyOthers counts the other workers of the queue that are not failing.
+// countHealthyPeers returns the number of other workers that have not marked themselves as failing; see
+// [job.Health].
 func (w *worker) healthyOthers(ctx context.Context) (n int, err error) {
 	dir := ops.Parent(w.node)
 	names, err := w.q.list(ctx, dir)
@@ -121,7 +124,7 @@ const maxNewLetters = 64
 type finalStateReader struct {
 	q        *Queue
 	failures *failures
-	newest   string // the last letter that was read
+	newest   string // name of the newest dead letter seen so far
 }
 
 func (r *finalStateReader) finalStates(ctx context.Context, names []string) (map[string]job.FinalState, error) {
@@ -177,7 +180,7 @@ func (r *finalStateReader) newLetters(ctx context.Context) (letters []Letter, co
 	return letters, complete, err
 }
 
-// publishHealth tells other workers and the user whether this worker is failing.
+// publishHealth stores this worker's health in its znode, where other workers read it, and notifies the user.
 func (w *worker) publishHealth(ctx context.Context, failing bool) error {
 	if _, err := w.q.c.Set(ctx, w.node, recipelayout.QueueWorker(w.q.clientName, failing), ops.Any); err != nil {
 		return err

@@ -26,10 +26,10 @@ func (i *Item) checkIdentity(ctx context.Context) error {
 	return nil
 }
 
-// entryWatch is the watch set on an entry when it was claimed. As long as it has not fired, checkIdentity
-// need not reread the entry.
+// entryWatch is the watch that was set on an item's znode when the item was claimed. It lets checkIdentity
+// skip a read.
 type entryWatch struct {
-	at          time.Time // zero if the read has failed
+	at          time.Time // when the watch was set; zero if there is no watch
 	change      <-chan ops.Event
 	reconnected <-chan struct{}
 }
@@ -37,7 +37,8 @@ type entryWatch struct {
 // maxWatchAge limits how long a watch is trusted, because a stalled connection delays its event.
 const maxWatchAge = time.Second
 
-// isCurrent reports whether the entry is still the one that was read.
+// provesUnchanged reports whether the znode can be assumed to be unchanged: the watch is recent, it has not
+// fired, and the connection has not changed since it was set.
 func (s entryWatch) isCurrent() bool {
 	select {
 	case <-s.reconnected:

@@ -21,7 +21,7 @@ type Item struct {
 	Runs int // number of claims, including the current one and those that were postponed or released
 
 	q               *Queue
-	raw             []byte // the data of its znode
+	raw             []byte // the znode's data, before decoding
 	created         int64  // czxid of the item's znode
 	watch           entryWatch
 	uncountedClaims int // number of claims that do not count as attempts
@@ -33,7 +33,8 @@ func (i *Item) Path() string { return i.q.entryPath(i.Name) }
 // errTaken means that another consumer has claimed or finished the entry.
 var errTaken = errors.New("another consumer has the item")
 
-// claimEntry claims an entry, or fails with errTaken.
+// claimEntry claims an entry (an item's znode) by creating an ephemeral znode of the same name under taken/.
+// It fails with errTaken if another consumer was faster.
 //
 // The transaction also creates and deletes a child of the entry, for two reasons. It fails if the item is
 // already done, so a claim is never left without an entry. It also advances the entry's cversion, which
@@ -77,7 +78,7 @@ func (q *Queue) claimEntry(ctx context.Context, name string) (*Item, error) {
 	return item, nil
 }
 
-// claimed returns the item of an entry that this session has claimed.
+// newClaimedItem builds the Item for an entry that this session has just claimed.
 func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	// Clamp the counts: if a user has edited the entry, its higher version looks like an uncounted claim.
 	return &Item{
@@ -86,8 +87,8 @@ func (q *Queue) claimed(name string, data []byte, stat ops.Stat) *Item {
 	}
 }
 
-// attemptCount returns the number of attempts at an entry: its claims minus the uncounted ones, which the
-// data version records.
+// attemptCount returns the number of attempts at an entry. A claim that was released or postponed is not an
+// attempt. Each such claim increments the entry's data version, so the version is subtracted.
 func attemptCount(stat ops.Stat) int { return claimCount(stat) - int(stat.Version) }
 
 // claimCount returns the number of times an entry was claimed, which is the number of children ever created
@@ -100,16 +101,16 @@ func (q *Queue) holdsClaim(ctx context.Context, name string) (bool, error) {
 	return ok && stat.EphemeralOwner == q.c.SessionID(), err
 }
 
-// undoClaims is like dropUnknownClaims, but for items that were never attempted, so the claims are not
-// counted.
+// undoClaims releases the named entries if this session has claimed them. Unlike dropClaimsIfHeld, it does
+// not count the claims as attempts, so it is used when work on the items never started.
 func (q *Queue) undoClaims(names ...string) { q.endClaims(names, q.releaseUntried) }
 
-// dropUnknownClaims deletes the claims of a transaction of unknown outcome, if it was applied. If it cannot do
-// that within the session timeout, it closes the session, which deletes them.
+// dropClaimsIfHeld deletes the claims on the named entries if this session holds them. If it cannot do that
+// within the session timeout, it closes the session, which deletes them.
 func (q *Queue) dropUnknownClaims(names ...string) { q.endClaims(names, q.deleteClaims) }
 
-// endClaims calls end if this session holds the claims. They were created in one transaction, so it checks
-// only the first. On any error it closes the session.
+// cleanUpClaims calls release if this session holds the claims on the named entries. The claims were created
+// in one transaction, so it checks only the first. On any error it closes the session.
 func (q *Queue) endClaims(names []string, end func(context.Context, []string) error) {
 	ctx, cancel := q.cleanupContext(context.Background())
 	defer cancel()
@@ -124,11 +125,12 @@ func (q *Queue) endClaims(names []string, end func(context.Context, []string) er
 		err = end(ctx, names)
 	}
 	if err != nil {
-		_ = q.c.Close() // otherwise no consumer would get the items
+		_ = q.c.Close() // otherwise the claims would keep other consumers from taking the items
 	}
 }
 
-// releaseUntried puts claimed entries back as [Item.Release] does. If that is refused, it only deletes the claim.
+// releaseUntried returns claimed entries to the queue as [Item.Release] does. If that fails for an entry, it
+// deletes just the claim, which then counts as an attempt.
 func (q *Queue) releaseUntried(ctx context.Context, names []string) error {
 	return forEachConcurrently(names, func(_ int, name *string) error {
 		found, err := q.readAll(ctx, []string{q.entryPath(*name)}, ops.Want{Data: true})
@@ -161,7 +163,7 @@ func (q *Queue) cleanupContext(ctx context.Context) (context.Context, context.Ca
 // item.
 func (i *Item) Done(ctx context.Context) error { return i.releaseClaim(ctx, txn.Delete(i.Path())) }
 
-// Release puts the item back as if it had not been tried.
+// Release returns the item to the queue without counting the attempt.
 func (i *Item) Release(ctx context.Context) error { return i.releaseClaim(ctx, i.uncountClaimOp()) }
 
 // Retry returns the item to the queue after a failed attempt. It becomes available to all consumers after the
@@ -197,14 +199,15 @@ func (i *Item) uncountClaimOp() wire.MultiOp {
 	return ops.SetOp(i.Path(), i.raw, ops.Any)
 }
 
-// releaseClaim deletes the claim and applies the operations in more, in one transaction.
+// releaseClaim deletes the claim and applies the extra operations, in one transaction.
 func (i *Item) releaseClaim(ctx context.Context, more ...wire.MultiOp) error {
 	claim := i.q.claimPath(i.Name)
 	err := i.q.writeItems(ctx, i, append([]wire.MultiOp{txn.Delete(claim)}, more...))
 	return i.missingNodeError(claim, err)
 }
 
-// writeItems applies a transaction that deletes the claim of the item i, and perhaps those of others.
+// commitRelease applies a transaction that deletes the claim on i, and possibly other claims. After a lost
+// reply, the transaction counts as applied if this session no longer holds the claim on i.
 func (q *Queue) writeItems(ctx context.Context, i *Item, all []wire.MultiOp) error {
 	applied := func() (bool, error) {
 		mine, err := q.holdsClaim(ctx, i.Name)

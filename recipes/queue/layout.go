@@ -11,11 +11,11 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/recipelayout"
 )
 
-// Layout is the way in which the entries of a queue are named and encoded. It decides which other
-// clients can use the queue.
+// Layout selects how the item znodes of a queue, called entries, are named and encoded. It determines which
+// other client libraries can use the queue.
 type Layout string
 
-// The layouts.
+// The supported layouts, with the clients that use them.
 const (
 	Kazoo        Layout = "kazoo"         // kazoo's LockingQueue, which respects claims
 	KazooQueue   Layout = "kazoo-queue"   // kazoo's Queue
@@ -36,13 +36,14 @@ func (l Layout) validate() error {
 	return nil
 }
 
-// nested reports whether the entries are in a znode "entries" and not directly under the path.
+// hasEntriesDir reports whether the items are stored under PATH/entries instead of directly under the queue's
+// path.
 func (l Layout) nested() bool { return l == Kazoo }
 
 // framed reports whether entries have Curator's encoding.
 func (l Layout) framed() bool { return l == Curator || l == CuratorDelay }
 
-// prefix returns the start of all names of entries.
+// prefix returns the prefix that all entry names in this layout share.
 func (l Layout) prefix() string {
 	switch l {
 	case Kazoo, KazooQueue:
@@ -87,8 +88,8 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 	return l.prefix(), nil
 }
 
-// curatorName returns a name with the priority, encoded so that negative ones sort first, or with the
-// id.
+// curatorName returns the name of a new entry in the Curator layout, without its sequence number. The name
+// includes the priority or the ID, if there is one. Priorities are encoded so that negative ones sort first.
 func curatorName(o PushOptions) (string, error) {
 	switch {
 	case o.Prioritized && (o.Priority < math.MinInt32 || o.Priority > math.MaxInt32):
@@ -103,7 +104,8 @@ func curatorName(o PushOptions) (string, error) {
 	return recipelayout.CuratorItem, nil
 }
 
-// sibling returns the name for a new entry like the one called name, without its sequence number.
+// requeuePrefix strips the sequence number from an existing entry's name. A new sequential znode with the
+// resulting prefix has the same priority as that entry.
 func (l Layout) sibling(name string) string {
 	if l == Kazoo || l == KazooQueue {
 		return name[:min(len(name), len("entry-100-"))]
@@ -115,11 +117,11 @@ func (l Layout) sibling(name string) string {
 type entry struct {
 	name  string
 	order string    // the sort key
-	due   time.Time // the end of its delay; zero if it has none
+	due   time.Time // when the item becomes available, in the CuratorDelay layout; otherwise zero
 	hash  uint32    // hash of the name, which selects the bucket; see Consumer
 }
 
-// parse parses the name of an entry, and reports whether it is one.
+// parseEntry parses a znode name. It returns false if the name is not that of an entry in this layout.
 func (l Layout) parse(name string) (entry, bool) {
 	rest, ok := strings.CutPrefix(name, l.prefix())
 	if !ok {

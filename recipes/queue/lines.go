@@ -18,20 +18,21 @@ import (
 )
 
 // An item that is a line of text is stored without its newline, because other queue clients expect exactly
-// the item's bytes. A command that reads lines from stdin needs the newline, so such items have to be marked.
-// Other clients depend on the entry names and cannot delete entries that have children. The marks are
-// therefore stored separately, under lines/, one per push.
+// the item's bytes. A command that reads lines from stdin needs the newline, so zooctl has to record which
+// items are lines. It cannot do that in the items' znodes (entries), because other clients depend on the
+// entry names and cannot delete entries that have children. Each push of lines therefore creates a separate
+// znode under lines/, called a mark.
 //
 // The servers choose the entry names, so the push transaction cannot refer to them. It creates a provisional
 // mark instead, which covers the entries with the same czxid. The producer then replaces it with a mark named
 // FIRST+COUNT after the entries' sequence numbers, which stays valid if the queue is copied.
 const (
 	provisionalMark = "new-"
-	lineSuffix      = "-line" // replaces the mark for delayed entries, whose names zooctl chooses
+	lineSuffix      = "-line" // name suffix that is used instead of a mark for delayed entries, whose names zooctl chooses
 )
 
-// pushesPerSweep is how often a producer deletes obsolete marks, in case the consumers use another library
-// and never do.
+// pushesPerCleanup is the number of pushes after which a producer deletes obsolete marks. Consumers normally
+// delete them, but not if they use another library.
 const pushesPerSweep = 64
 
 func (q *Queue) linesPath() string { return q.metaPath(recipelayout.QueueLines) }
@@ -97,6 +98,7 @@ type lineMarks struct {
 	seen   int64   // the snapshot covers all entries created up to this zxid
 }
 
+// covers reports whether one of the marks identifies i as a line.
 func (m *lineMarks) cover(i *Item) bool {
 	n, ok := sequenceOf(i.Name)
 	return slices.Contains(m.pushes, i.created) || (ok && slices.ContainsFunc(m.spans, func(s lineSpan) bool { return s.covers(n) }))
@@ -120,7 +122,8 @@ func (c *lineCache) set(m lineMarks) {
 	c.last = m
 }
 
-// forget keeps marks from being deleted twice.
+// forget removes the given marks, which must be sorted, from the cached names, so that they are not deleted a
+// second time.
 func (c *lineCache) forget(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -130,7 +133,8 @@ func (c *lineCache) forget(names []string) {
 	})
 }
 
-// readLineMarks reads the marks of all entries that the session has seen.
+// readLineMarks returns a snapshot of the marks. It is valid for all entries that were created up to the last
+// zxid that the session had seen before the call.
 func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 	m.seen = q.c.Seen()
 	if m.names, err = q.list(ctx, q.linesPath()); err != nil {
@@ -150,7 +154,7 @@ func (q *Queue) readLineMarks(ctx context.Context) (m lineMarks, err error) {
 		}
 		replaced = replaced || !exists
 	}
-	if replaced { // list again to find the replacement; new provisional marks belong to pushes after m.seen
+	if replaced { // a provisional mark was just replaced, so list again to find its FIRST+COUNT mark
 		if m.names, err = q.list(ctx, q.linesPath()); err != nil {
 			return m, err
 		}
@@ -176,7 +180,8 @@ func (i *Item) IsLine(ctx context.Context) (line bool, err error) {
 	return line, err
 }
 
-// isLine takes one round trip at most, unless a push is under way.
+// isLine checks the marks and the entry's ACL; see lineACL. It takes at most one round trip, unless there are
+// provisional marks to read.
 func (i *Item) isLine(ctx context.Context) (bool, error) {
 	marks := i.q.lines.get()
 	current := i.created <= marks.seen
@@ -200,9 +205,9 @@ func (i *Item) isLine(ctx context.Context) (bool, error) {
 	return marks.cover(i) || slices.Equal(acl, lineACL()), cmp.Or(readErr, err)
 }
 
-// lineACL returns an open ACL with a redundant entry. It is the only line mark that zooctl releases up to
-// 5b216d0 understand. Without it, their workers would pass a line without its newline, and a "while read"
-// loop would drop it.
+// lineACL returns an open ACL with a redundant element, which older zooctl releases (up to commit 5b216d0)
+// use to recognize a line. They do not read lines/. Without this ACL, their workers would pass a line without
+// its newline, and a shell's "while read" loop would drop it.
 func lineACL() []wire.ACL {
 	return append(wire.WorldACL(), wire.ACL{Perms: wire.PermRead, Scheme: "world", ID: "anyone"})
 }

@@ -13,13 +13,13 @@ import (
 type Entry struct {
 	Name     string     `json:"name"`
 	Path     string     `json:"path"`
-	Priority *int       `json:"priority,omitempty"` // nil if it has none
+	Priority *int       `json:"priority,omitempty"` // nil if the item has no priority
 	State    string     `json:"state"`              // "waiting", "taken" or "delayed"
-	Until    *time.Time `json:"until,omitempty"`    // the end of its delay
+	Until    *time.Time `json:"until,omitempty"`    // when a delayed item becomes available
 
 	// The remaining fields are set only if List is called with long=true.
 	Tries  int        `json:"tries,omitempty"`  // number of attempts
-	Size   int        `json:"size,omitempty"`   // bytes
+	Size   int        `json:"size,omitempty"`   // size of the znode's data in bytes
 	Pushed *time.Time `json:"pushed,omitempty"` // when it was pushed
 	By     string     `json:"by,omitempty"`     // name of the consumer that has claimed the item
 }
@@ -88,7 +88,8 @@ type Counts struct {
 	Dead    int `json:"dead"`
 }
 
-// Count counts the items without reading their names.
+// Count returns the number of items in each state. It uses the child counts in the parents' stats, so its
+// cost does not depend on the number of items.
 func (q *Queue) Count(ctx context.Context) (Counts, error) {
 	dirs := []string{q.entries, q.taken, q.metaPath(recipelayout.QueueDelayed), q.metaPath(recipelayout.QueueDead)}
 	n := make([]int, len(dirs))
@@ -116,7 +117,7 @@ func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 		}
 		raw, _, err := q.c.Get(ctx, e.Path)
 		if errors.Is(err, ops.ErrNoNode) {
-			continue // done since it was listed
+			continue // a consumer finished the item after the listing
 		}
 		if err != nil {
 			return e, nil, err
@@ -130,8 +131,9 @@ func (q *Queue) Peek(ctx context.Context) (Entry, []byte, error) {
 	return Entry{}, nil, ErrEmpty
 }
 
-// checkLayout fails if a queue without entries has another layout, and with [ops.ErrNoNode] if it
-// does not exist.
+// checkLayout checks that an apparently empty queue is really empty. entries is the number of items that the
+// caller found; if it is positive, checkLayout returns nil. Otherwise it fails with ErrLayout if the path
+// contains items in a different layout, and with [ops.ErrNoNode] if the path does not exist.
 func (q *Queue) checkLayout(ctx context.Context, entries int) error {
 	if entries > 0 {
 		return nil

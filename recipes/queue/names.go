@@ -18,15 +18,16 @@ import (
 
 // listing is the state of a queue as derived from its znode names.
 type listing struct {
-	entries []entry           // in delivery order
-	taken   map[string]bool   // entries that have a claim, including delayed ones
-	delayed map[string]string // maps an entry's name to the name of its delay znode
+	entries []entry           // the items' znodes, in delivery order
+	taken   map[string]bool   // names of the entries that are claimed by a consumer or hidden by a delay
+	delayed map[string]string // maps an entry's name to the name of its znode under delayed/
 }
 
-// hash spreads entries evenly. All clients compute the same one.
+// hashName returns the hash that assigns an entry to a bucket; see [Consumer]. It is the same in every
+// process.
 func hash(name string) uint32 {
 	h := fnv.New32a()
-	_, _ = h.Write([]byte(name)) // it cannot fail
+	_, _ = h.Write([]byte(name)) // writing to a hash cannot fail
 	return h.Sum32()
 }
 
@@ -63,7 +64,7 @@ func (q *Queue) readNames(ctx context.Context) (listing, error) {
 	return n, nil
 }
 
-// dueAt returns the end of an entry's delay; zero if it has none.
+// dueAt returns the time at which a delayed entry becomes available, or the zero time if it has no delay.
 func (n *listing) dueAt(e entry) time.Time {
 	if _, due := recipelayout.ParseDelay(n.delayed[e.name]); !due.IsZero() {
 		return due
@@ -71,8 +72,8 @@ func (n *listing) dueAt(e entry) time.Time {
 	return e.due
 }
 
-// orphanedDelays returns the deleted entries whose delay has elapsed. Their persistent claims would otherwise
-// stay forever.
+// orphanedDelays returns the entries that were deleted while they were delayed, once the delay has elapsed. A
+// delay hides its entry with a persistent claim, which would otherwise stay forever.
 func (n *listing) orphanedDelays() (orphans []entry) {
 	if len(n.delayed) == 0 {
 		return nil
@@ -89,12 +90,12 @@ func (n *listing) orphanedDelays() (orphans []entry) {
 	return orphans
 }
 
-// refresh reads the list of free entries. It also ends delays that are over, up to maxInFlight at
-// a time.
+// refresh rereads the consumer's cached list of unclaimed entries. It also makes up to maxInFlight entries
+// available again whose delay has elapsed.
 func (k *Consumer) refresh(ctx context.Context) error {
 	marks := k.q.lines.get().names
 	var acl sync.WaitGroup
-	if !k.prepared { // later claims read the ACL along with their write
+	if !k.prepared { // prefetch the queue's ACL for the first claim; later claims read it along with their write
 		k.prepared = true
 		acl.Go(func() { k.q.c.Prepare(ctx) })
 	}
@@ -133,7 +134,8 @@ func (k *Consumer) refresh(ctx context.Context) error {
 	return forEachConcurrently(over, func(_ int, e *entry) error { return k.q.endDelay(ctx, e.name, n.delayed[e.name]) })
 }
 
-// endDelay ends the delay of an entry, unless another consumer has done so.
+// endDelay makes a delayed entry available by deleting its delay znode and its persistent claim. It is not an
+// error if another consumer has already done so.
 func (q *Queue) endDelay(ctx context.Context, name, delayName string) error {
 	path := q.metaPath(recipelayout.QueueDelayed, delayName)
 	err := q.write(ctx, []wire.MultiOp{txn.Delete(path), txn.Delete(q.claimPath(name))}, q.isDeleted(ctx, path))

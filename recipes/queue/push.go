@@ -25,11 +25,11 @@ const (
 	MaxBytes   = 256 << 10 // bytes per item
 )
 
-// maxItem is the limit for forced items. It leaves room for the request that turns an item into a
-// dead letter, which contains more than the item.
+// maxForcedItemBytes is the item size limit that applies even with PushOptions.Force. It leaves room in a
+// request for the metadata that is added if the item becomes a dead letter.
 const maxItem = ops.MaxRequest - 4<<10
 
-// PushOptions are the options of Push.
+// PushOptions configure [Queue.Push].
 type PushOptions struct {
 	Priority    int           // lower numbers come first; the range depends on the layout
 	Prioritized bool          // use Priority; otherwise the items have DefaultPriority
@@ -79,9 +79,9 @@ func (q *Queue) push(ctx context.Context, items [][]byte, o PushOptions, atomic 
 	var preparing sync.WaitGroup // concurrent with checkCapacity, to save round trips
 	preparing.Go(func() { q.c.Prepare(ctx) })
 	if o.Lines {
-		preparing.Go(func() { q.c.DetectServers(ctx) }) // lineACL cannot be used on ClickHouse Keeper
+		preparing.Go(func() { q.c.DetectServers(ctx) }) // the write must know the server type, because ClickHouse Keeper cannot store lineACL
 	}
-	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // an ID's persistent znode already serves as an idempotency token
+	if session.IsOneShot(ctx) && !o.Lines && o.ID == "" { // a push with an ID needs no pushToken, because the ID's persistent znode serves the same purpose
 		preparing.Go(func() { t = q.createToken(ctx) })
 	}
 	var next int64
@@ -151,7 +151,7 @@ func (q *Queue) checkCapacity(ctx context.Context, more int, force bool) (next i
 	return 0, &ops.Error{Op: "queue", Path: q.path, Err: err}
 }
 
-// readEntries returns the next sequence number of the entries, and how many there are.
+// statEntries returns the sequence number that the next item will get, and the current number of items.
 func (q *Queue) readEntries(ctx context.Context) (next int64, count int, err error) {
 	var stat ops.Stat
 	err = q.retryRead(ctx, func() (err error) {
@@ -165,9 +165,9 @@ func (q *Queue) errSequenceExhausted() error {
 	return newError(ErrBad, "the sequence numbers of its items are used up; delete %s when the queue is empty, and they start again at 0", q.entries)
 }
 
-// delayedPushOps returns the operations that push a delayed item. The server cannot choose the name of its
-// entry, because the claim that hides the entry needs the same name. The name has the sequence number that the
-// server would give, so that the entry has its place in the order.
+// delayedPushOps returns the operations that push a delayed item. The item's znode cannot be sequential,
+// because the same transaction must hide it with a claim of the same name. The client therefore builds the
+// name itself, from the sequence number that the server would assign, so that the item sorts in push order.
 func (q *Queue) delayedPushOps(name string, number int64, item []byte, o PushOptions) []wire.MultiOp {
 	name = fmt.Sprintf("%s%010d-%s", name, number, rand.Text()[:8])
 	var acl []wire.ACL
@@ -196,7 +196,7 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 	}
 	for {
 		all, proofPath := append([]wire.MultiOp{mark}, push...), path
-		if q.localSession { // no marker is possible, but its parent must exist to identify the path as a queue
+		if q.localSession { // a local session cannot own the marker, but the marker's parent must exist to identify the path as a queue
 			all = append(txn.Absent(path), push...)
 		}
 		if id != "" {
@@ -223,11 +223,11 @@ func (q *Queue) pushOnce(ctx context.Context, push []wire.MultiOp, id string) ([
 			return results, nil
 		case errors.Is(err, wire.CodeEphemeralOnLocalSession) && !q.localSession:
 			q.localSession = true
-		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.localSession: // another Queue of this session has created it
+		case errors.Is(err, ops.ErrNodeExists) && bad.Path == path && !q.localSession: // another Queue value on this session has created the marker
 			mark = ops.SetOp(path, []byte(pushID), ops.Any)
-		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.localSession: // a user has deleted it
+		case errors.Is(err, ops.ErrNoNode) && bad.Path == path && !q.localSession: // another client has deleted the marker
 			mark = txn.Ephemeral(path, []byte(pushID))
-		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // Apache ZooKeeper repeats the last number
+		case errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries: // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
 			return nil, q.errSequenceExhausted()
 		case errors.Is(err, ops.ErrNodeExists) && id != "":
 			return nil, errDuplicateID
@@ -264,12 +264,14 @@ func recordIDOps(dir, id, push string, now time.Time) []wire.MultiOp {
 	return append(all, txn.Create(dir+day(now, 0)+"/"+name, []byte(push)))
 }
 
+// utcDate returns the UTC date that is offsetDays after now, as YYYY-MM-DD.
 func day(now time.Time, later int) string {
 	return now.UTC().AddDate(0, 0, later).Format(time.DateOnly)
 }
 
-// removeOldIDs deletes the ids of days that no push checks any more. The first push of a day calls
-// it. If it fails, the next day's call deletes them.
+// removeOldIDs deletes the deduplication records of days that pushes no longer check. It is called when a
+// push creates the parent znode for a new day. Errors are ignored, because the next such call deletes any
+// leftovers.
 func (q *Queue) removeOldIDs(ctx context.Context, now time.Time) {
 	days, err := q.list(ctx, q.metaPath(recipelayout.QueueIDs))
 	for _, d := range days {

@@ -42,7 +42,7 @@ var errTokenInconclusive = errors.New("another client may have deleted the ticke
 func (q *Queue) createToken(ctx context.Context) *pushToken {
 	now, dir := time.Now().Round(0), q.metaPath(recipelayout.QueuePushing)
 	t := &pushToken{path: ops.Join(dir, tokenPrefix+day(now, 0)+"-"+rand.Text()), created: now}
-	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // the delete in Absent verifies that deleting is permitted
+	create := append(txn.Absent(t.path), txn.Create(t.path, nil)) // fails unless the client may also delete the token
 	_, found, err := q.c.CreateThenRead(session.GuessACL(ctx), create, []string{dir}, nil)
 	if isOutcomeUnknown(err) || (err == nil && found[0].Err != nil) {
 		q.deleteToken(ctx, t)
@@ -60,11 +60,12 @@ func (q *Queue) createToken(ctx context.Context) *pushToken {
 func (q *Queue) deleteToken(ctx context.Context, t *pushToken) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tokenDeleteTimeout)
 	defer cancel()
-	_ = q.c.DeleteSurely(ctx, t.path) // otherwise a later push deletes it
+	_ = q.c.DeleteSurely(ctx, t.path) // on failure, a later push deletes the token after tokenLifetime
 }
 
-// removeOldTokens deletes the tokens among names that are older than own by at least lifetime. The date in
-// each name avoids reading recent tokens, but the decision is based on server timestamps.
+// removeOldTokens deletes the tokens among names that were created at least lifetime before own, the token of
+// the current push. The date in each name avoids reading recent tokens, but the decision is based on server
+// timestamps.
 func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []string, lifetime time.Duration) {
 	paths := []string{own.path}
 	for _, name := range names {
@@ -79,7 +80,7 @@ func (q *Queue) removeOldTokens(ctx context.Context, own *pushToken, names []str
 	if err != nil || found[0].Err != nil {
 		return
 	}
-	_ = forEachConcurrently(found, func(i int, f *ops.Found) error { // a later push tries again
+	_ = forEachConcurrently(found, func(i int, f *ops.Found) error { // on failure, a later push tries again
 		if i == 0 || f.Err != nil || found[0].Stat.Ctime-f.Stat.Ctime < lifetime.Milliseconds() {
 			return nil
 		}
@@ -105,12 +106,12 @@ func (q *Queue) pushWithToken(ctx context.Context, push []wire.MultiOp, t *pushT
 			return &ops.Error{Op: "queue", Path: q.path, Err: ops.ErrOutcomeUnknown}
 		}
 		return nil
-	case gone: // a user has deleted it
+	case gone: // another client has deleted the token, so push without one
 		_, err = q.pushOnce(ctx, push, "")
 		return err
 	}
 	q.deleteToken(ctx, t)
-	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries { // Apache ZooKeeper repeats the last number
+	if errors.Is(err, ops.ErrNodeExists) && ops.Parent(bad.Path) == q.entries { // once the counter is exhausted, Apache ZooKeeper repeats the last sequence number
 		return q.errSequenceExhausted()
 	}
 	return err
@@ -125,7 +126,9 @@ func (q *Queue) isTokenUsed(ctx context.Context, t *pushToken) (bool, error) {
 	case dir.Czxid != t.parentCzxid, time.Since(t.created) > tokenTrustPeriod:
 		return false, errTokenInconclusive
 	}
-	// The push would have changed the entries too. A change by another client looks the same.
+	// The token is gone, but another client may have deleted it. A successful push would also have changed
+	// the list of items, so require that too. This is not proof, because other clients change that list as
+	// well.
 	entries, _, err := q.c.Exists(ctx, q.entries)
 	switch {
 	case errors.Is(err, ops.ErrNoAuth): // producers are not required to have read permission

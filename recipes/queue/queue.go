@@ -22,8 +22,8 @@ type Queue struct {
 	c          *ops.Recipe
 	path       string
 	layout     Layout
-	entries    string // the parent of the items
-	taken      string // the parent of the claims
+	entries    string // path of the parent znode of the items
+	taken      string // path of the parent znode of the claims, which mark items as being processed
 	metaPrefix string // path prefix of the bookkeeping znodes
 	clientName string // the client's name in its claims and registrations
 
@@ -31,17 +31,18 @@ type Queue struct {
 	lastPushID   string     // random ID of the last successful push
 	localSession bool       // this is a ZooKeeper local session, which cannot own ephemeral znodes
 
-	lines *lineCache
+	lines *lineCache // records which items are lines of text; see lines.go
 }
 
 // Place identifies a queue by its path and layout.
 type Place struct {
 	Path   string
-	Layout Layout // "" is Kazoo
-	Locks  string // the parent of the claims, which Curator calls lockPath; "" is the default
+	Layout Layout // defaults to Kazoo
+	Locks  string // parent znode of the consumers' claims, which Curator calls lockPath; "" selects the default
 }
 
-// Open returns a queue. It sends no request.
+// Open returns a handle for the queue at the given place. It sends no request, and the queue need not exist
+// yet.
 func Open(c *ops.Conn, at Place) (*Queue, error) {
 	l := cmp.Or(at.Layout, Kazoo)
 	if err := l.validate(); err != nil {
@@ -144,7 +145,8 @@ func (q *Queue) withClientName(who string) *Queue {
 	return &Queue{c: q.c, path: q.path, layout: q.layout, entries: q.entries, taken: q.taken, metaPrefix: q.metaPrefix, clientName: who, lines: q.lines}
 }
 
-// wrapError adds the path of the queue to an error of a whole transaction.
+// wrapError adds the queue's path to an ops.Error that has no path, as is the case when a transaction fails
+// as a whole.
 func (q *Queue) wrapError(err error) error {
 	if bad, ok := errors.AsType[*ops.Error](err); ok && bad.Path == "" {
 		return &ops.Error{Op: "queue", Path: q.path, Err: bad.Err}
@@ -154,7 +156,9 @@ func (q *Queue) wrapError(err error) error {
 
 func isOutcomeUnknown(err error) bool { return errors.Is(err, ops.ErrOutcomeUnknown) }
 
-// missingParent returns the parent whose absence made a transaction fail, if the queue may create it.
+// missingParent reports whether the transaction failed because the parent of a znode to be created is
+// missing, and returns that parent. ok is true only for the queue's structural znodes, so that a deleted item
+// is never recreated.
 func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok bool) {
 	bad, ok := errors.AsType[*ops.Error](err)
 	if !ok || !errors.Is(err, ops.ErrNoNode) {
@@ -162,7 +166,7 @@ func (q *Queue) missingParent(all []wire.MultiOp, err error) (dir string, ok boo
 	}
 	for _, op := range all {
 		if op.Op == wire.OpDelete && op.Path == bad.Path {
-			return "", false // the znode itself is missing, although the transaction would create it again
+			return "", false // a delete failed, so the znode itself is missing rather than its parent
 		}
 		if op.Create.Path != bad.Path || bad.Path == "" {
 			continue
@@ -177,10 +181,10 @@ func (q *Queue) createParent(ctx context.Context, dir string) error {
 	if strings.HasPrefix(dir, q.metaPath(recipelayout.QueueIDs, "")) {
 		q.removeOldIDs(ctx, time.Now())
 	}
-	if dir == q.entries { // the sequence numbers start again
+	if dir == q.entries { // sequence numbers will restart at 0, so old marks under lines/ would match new items
 		q.removeOldLineMarks(ctx)
 	}
-	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry here: an unstable connection may not survive both the transaction and this create
+	err := ops.Retry(ctx, isOutcomeUnknown, func() error { // retry the create here, because on an unstable connection starting over with the transaction may never get this far
 		_, err := q.c.Create(ctx, dir, nil, ops.CreateOptions{Parents: true})
 		return err
 	})
@@ -202,8 +206,7 @@ func (q *Queue) list(ctx context.Context, dir string) (names []string, err error
 	return names, err
 }
 
-// awaitCreation returns when the queue exists. It does not create it, because the path may be a
-// typing error.
+// awaitCreation blocks until the queue exists. It does not create the queue, because the path may be a typo.
 func (q *Queue) awaitCreation(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		_, exists, change, err := q.c.ExistsW(ctx, q.path)

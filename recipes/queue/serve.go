@@ -33,7 +33,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		Dial: func(ctx context.Context, _ func(error)) (*ops.Conn, error) {
 			c, err := dial(ctx)
 			if err != nil && connected && !errors.Is(err, ops.ErrNoServer) {
-				err = fmt.Errorf("%w: %w", ops.ErrNoServer, err) // so that dial is called again
+				err = fmt.Errorf("%w: %w", ops.ErrNoServer, err) // session.Loop retries the dial after ErrNoServer
 			}
 			connected = connected || err == nil
 			return c, err
@@ -52,7 +52,7 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 		},
 	}
 	defer sessions.Close()
-	var failed error // Work's error, excluding session loss, which does not matter to a stopping worker
+	var failed error // Work's error, unless it was a session loss; returned if o.Stop is closed
 	err := sessions.Run(dialing, func(c *ops.Conn) error {
 		err := workOn(ctx, dialing, c, at, cmd, o)
 		if !sessions.IsLost(c, err) {
@@ -69,8 +69,8 @@ func Serve(ctx context.Context, dial func(context.Context) (*ops.Conn, error), a
 	return err
 }
 
-// workOn waits for the queue to exist, unless the waiting context is done first, and then processes it on the
-// session c.
+// workOnSession waits for the queue to exist, and then runs [Queue.Work] on the session c. Canceling waitCtx
+// aborts only the wait.
 func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Command, o WorkOptions) error {
 	q, err := Open(c, at)
 	if err != nil {
@@ -82,8 +82,8 @@ func workOn(ctx, waiting context.Context, c *ops.Conn, at Place, cmd runner.Comm
 	return q.Work(ctx, cmd, o)
 }
 
-// await blocks until the queue exists and returns true. In drain mode it does not wait. It returns false
-// without an error if the worker should exit.
+// awaitQueue blocks until the queue exists and returns true. If o.Drain is set, it does not wait. It returns
+// false without an error if the worker should exit.
 func (q *Queue) await(ctx context.Context, o WorkOptions) (exists bool, err error) {
 	err = q.retryRead(ctx, func() (err error) {
 		if err = q.c.Sync(ctx, q.path); err == nil {

@@ -20,11 +20,11 @@ import (
 // items, and each of the others watches its predecessor, so that a push wakes only one consumer.
 type idleWaiter struct {
 	q          *Queue
-	node       string                      // the znode of the waiting consumer; "" if it does not wait
+	node       string                      // path of the consumer's znode under idle/; "" if it is not in the wait queue
 	events     map[string]<-chan ops.Event // watches that have not fired yet, by path
 	wakeups    int                         // consecutive wakeups that found no item
-	noWatchdog bool
-	exit       *cleanup.Exit
+	noWatchdog bool                        // do not start a watchdog process; see awaitTurn
+	exit       *cleanup.Exit               // limits how long Consumer.Close may take when the process is about to exit; may be nil
 }
 
 // The delay after a spurious wakeup grows linearly, up to maxWakeups*wakeupPause.
@@ -37,9 +37,12 @@ const (
 // A server drops the event if the client lacks read permission at that moment.
 const longestWait = time.Minute
 
-// wait blocks until an item may be available: the queue changes, or the duration after elapses (if it is not
-// 0). If wait had to set a watch, it returns immediately, because the caller must reread the queue first.
-// claimed indicates that there are claimed entries, which their consumers may return to the queue.
+// wait blocks until an item may be available: the queue changes, or a timer fires. after, if not 0, is the
+// time until the next delayed item is due. If claimed is set, some items are claimed, so wait also watches
+// for the release of a claim.
+//
+// If wait has to set a new watch, it returns immediately. The caller must then reread the queue, because the
+// watch does not report earlier changes.
 func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration) error {
 	if err := l.awaitTurn(ctx); err != nil {
 		return err
@@ -75,7 +78,7 @@ func (l *idleWaiter) wait(ctx context.Context, claimed bool, after time.Duration
 		return context.Cause(ctx)
 	}
 	delete(l.events, dir)
-	if ev.Err != nil { // the watch may also have ended with the context of an earlier call
+	if ev.Err != nil { // not necessarily fatal: the watch may have been canceled with the context of an earlier call
 		return cmp.Or(context.Cause(ctx), l.q.c.Err())
 	}
 	l.wakeups = min(l.wakeups+1, maxWakeups)
@@ -110,13 +113,12 @@ func (l *idleWaiter) watch(ctx context.Context, dir string) error {
 	}
 }
 
-// awaitTurn creates the znode of the waiting consumer if it has none, and returns when it is the
-// first.
+// awaitTurn joins the wait queue under idle/ if necessary, and blocks until this consumer is at the front.
 func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 	for {
 		if l.node == "" {
 			if !l.noWatchdog {
-				_ = runner.Guard(l.q.c.Conn) // without a watchdog, killing this process blocks the next consumer until the session expires
+				_ = runner.Guard(l.q.c.Conn) // start a watchdog that closes the session if this process is killed, which unblocks the next consumer
 			}
 			l.exit = cleanup.ExitOf(ctx)
 			node, err := l.q.register(ctx, recipelayout.QueueIdle)
@@ -137,7 +139,7 @@ func (l *idleWaiter) awaitTurn(ctx context.Context) error {
 		case place == 0:
 			return nil
 		case place < 0:
-			l.node = "" // a user has deleted it
+			l.node = "" // another client has deleted the znode, so rejoin
 		default:
 			if err := l.awaitDeletion(ctx, ops.Join(ops.Parent(l.node), names[place-1])); err != nil {
 				return err
@@ -197,7 +199,8 @@ func (l *idleWaiter) leave(ctx context.Context) error {
 	return err
 }
 
-// register creates an ephemeral sequential znode for this process under dir, a bookkeeping znode.
+// register creates an ephemeral sequential znode for this process and returns its path. dir is the name of
+// the parent: "idle" or "workers".
 func (q *Queue) register(ctx context.Context, dir string) (node string, err error) {
 	guid := strings.ToLower(rand.Text())
 	for {

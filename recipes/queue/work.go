@@ -25,19 +25,19 @@ const listDeadLetter hints.Hint = "`zooctl queue dead {queue}` lists it"
 const (
 	EnvPath = "ZOOCTL_QUEUE_PATH" // the path of the queue
 	EnvNode = "ZOOCTL_QUEUE_NODE" // the path of the item's znode, which is the same for every attempt
-	EnvItem = runner.EnvItem      // the item, unless it contains a NUL or is too long for a variable
-	EnvTry  = job.EnvTry          // Item.Runs: 1, 2 …
+	EnvItem = runner.EnvItem      // the item, unless it contains a NUL or is too long for an environment variable
+	EnvTry  = job.EnvTry          // the run number, starting at 1; see Item.Runs
 	EnvSlot = job.EnvSlot         // from 1 to WorkOptions.Jobs; unique among the worker's running commands
 )
 
-// The defaults of WorkOptions.
+// Default values for [WorkOptions], and the upper bound of the retry backoff.
 const (
 	DefaultTries = 5
 	DefaultPause = time.Second
 	maxPause     = 5 * time.Minute
 )
 
-// WorkOptions are the options of Work.
+// WorkOptions configure [Queue.Work].
 type WorkOptions struct {
 	Jobs  int             // number of commands to run concurrently; 0 means 1
 	Tries int             // maximum number of attempts per item; 0 means DefaultTries
@@ -47,12 +47,12 @@ type WorkOptions struct {
 	Halt  bool            // take no more items once the queue has a dead letter, and fail with recipes.ErrHalted
 	Stop  <-chan struct{} // when it is closed, Work takes no more items and returns when the running commands have ended
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(string)
 	// Deprecated: use OnMessage.
 	Tell func(string)
 
-	// ID is the worker's name for other clients; "" is the host and the process id.
+	// ID is the worker name that other clients see. It defaults to "host:pid".
 	ID string
 	// Placeholder, if set, is replaced by the item in the command's arguments.
 	Placeholder string
@@ -96,8 +96,8 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	}
 	w := &worker{q: q, cmd: cmd, WorkOptions: o, health: job.NewHealth(), output: job.NewOutput(cmd, o.Streams)}
 	if !cmd.NoGuard {
-		// Start the watchdog before the first claim. If the worker were killed without one, its claims would
-		// last until the session expired.
+		// Start the watchdog before the first claim. It is a helper process that closes the session if the
+		// worker is killed. Without it, the worker's claims would last until the session expired.
 		_ = runner.Guard(q.c.Conn) // retried, with error reporting, when the first command starts
 	}
 	node, err := q.register(ctx, recipelayout.QueueWorkers)
@@ -113,7 +113,7 @@ func (q *Queue) Work(ctx context.Context, cmd runner.Command, o WorkOptions) err
 	if lost := context.Cause(w.session); lost != nil {
 		return lost
 	}
-	if !q.c.Connected() { // the end of the session deletes the worker's znodes
+	if !q.c.Connected() { // the worker's ephemeral znodes are deleted when the session ends
 		_ = q.c.Close()
 		return err
 	}
@@ -125,7 +125,7 @@ type worker struct {
 	WorkOptions
 	q    *Queue
 	cmd  runner.Command
-	node string // its ephemeral znode, on which each command has a lease
+	node string // path of the worker's ephemeral znode, on which each command holds a lease
 
 	session context.Context // canceled, with a cause, when the worker must abandon its session
 	lose    context.CancelCauseFunc
@@ -140,12 +140,13 @@ type worker struct {
 	wg sync.WaitGroup
 }
 
-// maxClaims is the maximum number of items that a worker claims at once. Each claim reads a value of unknown
-// size, and this many fit into the session's memory budget for outstanding replies. In a larger batch, all
-// items would have to wait for the last one.
+// maxClaimsAtOnce is the maximum number of items that a worker claims in one batch. Each claim reads a value
+// of unknown size, and the session's memory budget for outstanding replies allows this many such reads. A
+// larger batch would need more round trips, and no item starts until the whole batch is claimed.
 const maxClaims = 16
 
-// work claims items whenever fewer than Jobs commands run.
+// claimLoop claims items and starts their commands whenever fewer than w.Jobs commands are running. It waits
+// for all commands before it returns.
 func (w *worker) work(ctx context.Context) error {
 	claimCtx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -209,7 +210,7 @@ func (w *worker) work(ctx context.Context) error {
 	}
 	stop(nil)
 	if w.session.Err() == nil && w.q.c.Connected() {
-		k.Close() // other consumers may wait behind it
+		k.Close() // leave the idle wait queue now, so that other consumers are not blocked while the commands finish
 	}
 	w.wg.Wait()
 	switch {
@@ -223,10 +224,10 @@ func (w *worker) work(ctx context.Context) error {
 	return err
 }
 
-// errStopped is the cause when WorkOptions.Stop was closed.
+// errStopped is the cancellation cause when WorkOptions.Stop is closed.
 var errStopped = errors.New("told to stop")
 
-// runLeased calls run under a per-item lease, so that an idle worker sends no heartbeats. The item is
+// runLeased calls processItem under a per-item lease, so that an idle worker sends no heartbeats. The item is
 // released if claimCtx is done before its command starts.
 func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 	held := lease.Keep(w.q.c.Conn, w.node, 0)
@@ -244,8 +245,8 @@ func (w *worker) runLeased(ctx, claimCtx context.Context, i *Item) error {
 	return err
 }
 
-// run runs the command for an item, and then deletes the item or puts it back. An error means that
-// this worker cannot go on.
+// processItem runs the command for an item, and then deletes the item, requeues it or makes it a dead letter.
+// An error means that the worker must stop.
 func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) error {
 	if i.Try > w.Tries {
 		i.Try-- // do not count this claim as an attempt
@@ -257,7 +258,7 @@ func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) 
 	line, err := i.IsLine(ctx)
 	if err != nil {
 		if ctx.Err() != nil || w.isOutage(err) {
-			err = nil // the lease reports a lost session
+			err = nil // not fatal here: if the session is lost, the lease reports it
 		}
 		return cmp.Or(w.finishItem(i, "given back", i.Release), err)
 	}
@@ -269,7 +270,7 @@ func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) 
 		Command: w.cmd, Lease: held, Limit: w.Limit, Number: i.Runs, Slot: slot,
 		Item: &runner.Item{Data: i.Data, Line: line}, Placeholder: w.Placeholder, NoStdin: w.Streams.NoStdin,
 		Output: w.output, Label: i.Data,
-		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone is not enough, because the next worker recreates it
+		FenceNodes: []string{w.node, w.q.claimPath(i.Name)}, // the claim alone is not enough, because the next worker creates a claim at the same path
 		Env:        []string{EnvPath + "=" + w.q.path, EnvNode + "=" + i.Path()},
 	}.Run(ctx)
 	release()
@@ -321,8 +322,9 @@ func (w *worker) deadLetter(i *Item, why string) error {
 	return w.finishItem(i, "given up", func(ctx context.Context) error { return i.Bury(ctx, why) })
 }
 
-// finishItem calls f, which deletes or requeues the item, even if the worker is being stopped. If the servers
-// reject the write, the worker must stop, because no other worker would get the item.
+// finishItem calls f, which deletes or requeues the item, even if the worker is being stopped. newState
+// describes the change for a log message. If f fails, finishItem drops the claim so that the item can be
+// taken again. It returns an error, which stops the worker, only if the servers rejected the write.
 func (w *worker) finishItem(i *Item, what string, f func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), w.q.c.SessionTimeout())
 	defer cancel()

@@ -32,10 +32,11 @@ const (
 
 // Options configure [Run].
 type Options struct {
-	// Command returns the command for some changes. It is called again for each attempt.
+	// Command returns the command to run for a batch of changes. It is called again for each attempt, and
+	// once with nil events to validate the command.
 	Command func(events []watch.Event) runner.Command
-	Busy    Busy
-	// Carry gives a restarted command the changes of the run that it replaces, too.
+	Busy    Busy // the policy for changes that arrive while the command is running
+	// Carry makes a restarted command also receive the changes of the run that it replaces.
 	Carry bool
 	// OnUnfinished, if set, is called whenever the set of unhandled changes is updated. The set contains the
 	// changes of the current run and of earlier runs that failed or were terminated. Calls may come from any
@@ -47,7 +48,7 @@ type Options struct {
 	OnError func(error)
 	Retry   int // number of times a failed command is retried
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
@@ -56,9 +57,10 @@ type Options struct {
 // The initial and maximum delay of the exponential backoff between retries.
 const firstPause, maxPause = time.Second, time.Minute
 
-// Run runs the command for each batch until there are no more, and returns the exit code of the last command
-// that failed, or 0. It fails with an error from batches, the error of a command that cannot start, or the
-// cause of ctx. A batch that contains only [watch.Gap] events is ignored.
+// Run runs the command for each batch of events until the sequence ends. It returns the exit code of the last
+// command that failed, or 0. It fails with an error from batches, the error of a command that cannot start,
+// or the cause of ctx. A batch that contains only [watch.Gap] events, which report a reconnection, is
+// ignored.
 func Run(ctx context.Context, batches iter.Seq2[[]watch.Event, error], opts Options) (int, error) {
 	opts.OnMessage = callback.Or(opts.OnMessage, opts.Tell)
 	if opts.OnMessage == nil {
@@ -112,10 +114,10 @@ type reaction struct {
 	Options
 
 	cancel     context.CancelFunc // cancels the most recent command
-	done       chan struct{}      // closed when that command has ended; nil before the first
+	done       chan struct{}      // closed when the most recent command has exited; nil until a command starts
 	code       int
 	replaced   []watch.Event // the previous run's changes, if it was terminated because of newer ones
-	unfinished []watch.Event
+	unfinished []watch.Event // changes that no successful run has handled; tracked only if OnUnfinished is set
 	err        error
 }
 

@@ -6,11 +6,13 @@ import (
 	"github.com/zooctl/zooctl/ops/watch"
 )
 
-// maxDeleted limits the number of deletion events kept as unfinished changes. They would otherwise accumulate
-// forever if the command never succeeds, as with a long-running service under Restart.
+// maxDeleteEvents limits the number of deletion events that are carried over as unfinished, that is, not yet
+// handled by a successful run. They would otherwise accumulate forever if the command never succeeds, as with
+// a long-running service under Restart.
 const maxDeleted = 10_000
 
-// begin returns the changes for the next run, and records them as unfinished.
+// beginRun returns the events to pass to the next run: the new events and, with Options.Carry, those of the
+// run that it replaces. It reports them to OnUnfinished, together with any earlier unfinished events.
 func (r *reaction) begin(events []watch.Event) []watch.Event {
 	next, isOnlyUnfinished := events, len(r.unfinished) == 0
 	if r.Carry && r.replaced != nil {
@@ -31,8 +33,8 @@ func (r *reaction) begin(events []watch.Event) []watch.Event {
 
 func isSameSlice(a, b []watch.Event) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
-// finish records that the command succeeded for events. This also settles earlier unfinished changes to the
-// same znodes, since the command has seen their newer state.
+// markHandled removes events from the unfinished changes after the command has succeeded for them. Earlier
+// unfinished changes to the same znodes are removed too, since the command has seen their newer state.
 func (r *reaction) finish(events []watch.Event) {
 	if r.OnUnfinished == nil {
 		return
@@ -47,8 +49,8 @@ func (r *reaction) finish(events []watch.Event) {
 
 // uncovered returns the unfinished changes that events do not supersede.
 func uncovered(unfinished, events []watch.Event) []watch.Event {
-	done := make(map[string]bool)  // paths
-	names := make(map[string]bool) // paths of children
+	done := make(map[string]bool)  // true for the paths with an event other than a child list change
+	names := make(map[string]bool) // paths of added or removed children, and PATH+"/" if PATH was deleted or its child list changed
 	for _, e := range events {
 		done[e.Path] = done[e.Path] || e.Kind != watch.Children
 		if e.Kind == watch.Deleted || e.Kind == watch.Children {

@@ -30,8 +30,8 @@ func Divide(keys, members []string) map[string]string {
 			pairs = append(pairs, pair{k, m, score(k, m)})
 		}
 	}
-	// The pairs with the highest scores come first, so that a full member has the keys with
-	// which it has the highest scores.
+	// Assign the highest-scoring pairs first, so that a member that reaches its limit keeps its
+	// highest-scoring keys.
 	slices.SortFunc(pairs, func(a, b pair) int {
 		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(a.key, b.key), cmp.Compare(a.member, b.member))
 	})
@@ -42,8 +42,8 @@ func Divide(keys, members []string) map[string]string {
 			load[p.member]++
 		}
 	}
-	// A member without keys takes one from a member with several. One pass is enough: no member
-	// gets a second key here, so a key that cannot be taken now could not be taken later.
+	// Give each member that has no keys one key from a member that has several. One pass is enough: no member
+	// gets a second key here, so a key that cannot be moved now could not be moved later.
 	for _, p := range pairs {
 		if from := owner[p.key]; load[p.member] == 0 && load[from] > 1 {
 			owner[p.key] = p.member
@@ -54,10 +54,11 @@ func Divide(keys, members []string) map[string]string {
 	return owner
 }
 
-// maxKeys returns 1.25 times the average number of keys of a member, rounded up.
+// maxKeysPerMember returns 1.25 times the average number of keys per member, rounded up.
 func maxKeys(keys, members int) int { return (5*keys + 4*members - 1) / (4 * members) }
 
-// score is a hash of two names. A change of one bit of a name changes about half of its bits.
+// score returns the rendezvous hash of a key and a member. The FNV hash is mixed with MurmurHash3's
+// finalizer, so that similar names get unrelated scores.
 func score(key, member string) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(member + "\x00" + key)) // never fails

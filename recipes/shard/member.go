@@ -33,7 +33,7 @@ type Options struct {
 	// is called again after one second.
 	Do func(ctx context.Context, key string, lock *recipes.Held)
 
-	// OnMessage, if set, gets messages for the user.
+	// OnMessage, if set, receives status messages and warnings for the user.
 	OnMessage func(line string)
 	// Deprecated: use OnMessage.
 	Tell func(line string)
@@ -105,7 +105,7 @@ func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Opt
 	return nil
 }
 
-// membersPath is the parent of the members' znodes. The locks of the keys are its siblings.
+// membersPath returns the path of the members' parent znode. The key locks are siblings of that znode.
 func membersPath(path string) string { return ops.Join(path, recipelayout.ShardMembers) }
 
 // register creates the znode of the member. If the name is in use, register waits until that znode is deleted,
@@ -118,7 +118,7 @@ func (m *member) register(ctx context.Context, node string) error {
 	warned := false
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, err := m.c.Children(ctx, membersPath(m.path))
-		if err == nil { // check before joining: older zooctl releases would assign keys even to a mismatched member
+		if err == nil { // check the key set before joining: older zooctl releases would assign keys even to a member with a different set
 			_, err = m.withSameKeys(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.name }))
 		}
 		if err != nil && !errors.Is(err, ops.ErrNoNode) {
@@ -148,7 +148,7 @@ func deletedEvent() <-chan ops.Event {
 	return c
 }
 
-// follow divides the keys again whenever a member joins or leaves.
+// watchMembers recomputes the key assignment whenever a member joins or leaves.
 func (m *member) follow(ctx context.Context) error {
 	return reread.Until(ctx, false, func(ctx context.Context, _ ops.Event) (bool, <-chan ops.Event, error) {
 		names, _, change, err := m.c.ChildrenW(ctx, membersPath(m.path))
@@ -216,7 +216,7 @@ func (m *member) rebalance(ctx context.Context, members []string) {
 	}
 }
 
-// restartPause is the time between a return of Do and its next call for the same key.
+// restartPause is the delay before Do is called again for the same key, or a failed lock request is retried.
 const restartPause = time.Second
 
 // serveKey calls Do for a key while holding the key's lock, repeatedly, until ctx is done.
@@ -245,7 +245,7 @@ func (m *member) serveKey(ctx context.Context, key string) {
 	}
 }
 
-// do calls Do, and cancels its context if the lock is lost.
+// callDo calls Options.Do with a context that is canceled if the lock is lost.
 func (m *member) do(ctx context.Context, key string, lock *recipes.Held) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -11,8 +11,8 @@ import (
 	"github.com/zooctl/zooctl/ops"
 )
 
-// maxReads bounds the search. If only locks have been found by then, the subtree is assumed to contain
-// nothing else.
+// maxReads limits the number of znodes that a subtree walk lists. The znodes beyond the limit are assumed to
+// contain only locks.
 const maxReads = 100
 
 // search holds the state of a subtree walk.
@@ -23,7 +23,8 @@ type search struct {
 	direct bool // whether a lock znode is a direct child of the subtree's root
 }
 
-// mayVanish reports whether a znode has had children and has no permanent ones.
+// looksLikeContainer reports whether the znode at path has ever had a child, and each current child is either
+// a lock znode or looks like a container itself. isRoot is true for the znode at which the walk starts.
 func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, error) {
 	if s.reads++; s.reads > maxReads {
 		return true, nil
@@ -48,15 +49,16 @@ func (s *search) mayVanish(ctx context.Context, path string, top bool) (bool, er
 	return true, nil
 }
 
-// IsLock reports whether a znode has lock znodes as children and no permanent children.
+// IsLock reports whether path is in use as a lock: at least one child is a lock znode, and all other children
+// look like containers.
 func IsLock(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	s := search{c: c}
 	vanishes, err := s.mayVanish(ctx, path, true)
 	return vanishes && s.direct, err
 }
 
-// MayVanish reports whether a znode looks like a container created for locks: it has had children and has no
-// permanent ones.
+// MayBeContainer reports whether a znode looks like a container created for locks: it has had a child at some
+// time, and its subtree contains only lock znodes and other such containers.
 func MayVanish(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	if path == "/" {
 		return false, nil
@@ -64,8 +66,9 @@ func MayVanish(ctx context.Context, c *ops.Conn, path string) (bool, error) {
 	return (&search{c: c}).mayVanish(ctx, path, true)
 }
 
-// Keep adds a placeholder child so that the servers do not delete the znode. It does so only if the subtree
-// contains nothing but active locks and the ACL permits it. It sends no request if stat shows no children.
+// PreventDeletion adds a persistent placeholder child, so that the servers do not delete the znode if it is a
+// container. It does so only if the subtree contains nothing but active locks and the ACL permits it. It
+// sends no request if stat shows no children.
 func Keep(ctx context.Context, c *ops.Conn, path string, stat ops.Stat) error {
 	if stat.NumChildren == 0 || path == "/" {
 		return nil

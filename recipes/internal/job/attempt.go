@@ -32,25 +32,26 @@ type Attempt struct {
 	Lease   runner.Lease  // the command is stopped before this lease expires
 	Limit   time.Duration // the command's timeout; 0 means none
 
-	Item        *runner.Item // the input, if there is one
+	Item        *runner.Item // the queue item or task payload to process; nil if there is none
 	Placeholder string       // if not empty, replaced by the item in the arguments
 	NoStdin     bool         // do not pass the item on stdin
 
 	Output *Output // if set, the command's stdout and stderr are printed through it
 	Label  []byte  // the line prefix that Output uses for this attempt
 
-	// Result, if set, gets stdout, which is then not printed. Messages, if set, gets a copy of stderr.
+	// Result, if set, receives the command's stdout, which is then not printed. Messages, if set, receives a
+	// copy of its stderr.
 	Result, Messages io.Writer
 
 	Slot       int      // the worker's slot number, starting at 1; 0 if slots are not used
 	Number     int      // 1 for the first run; 0 if runs are not counted
 	Lock       Lock     // zero if the attempt has no fencing token
-	FenceNodes []string // a write with --fenced succeeds only while these znodes exist
+	FenceNodes []string // the command's "zooctl --fenced" writes succeed only while these znodes exist
 	Env        []string // additional environment variables, as NAME=VALUE
 }
 
-// Lock describes the znode that entitles a command to its work. The command receives it in the same
-// environment variables as a command that runs under a lock.
+// Lock describes the znode that proves the worker's ownership of a task or key. The command receives it in
+// the same environment variables as a command that runs under a lock.
 type Lock struct {
 	Path, Node string
 	Fence      int64
@@ -108,7 +109,8 @@ func (t Attempt) Run(ctx context.Context) Result {
 	}
 }
 
-// execute runs cmd, which is t.Command with its item and its environment.
+// execute runs cmd and classifies its outcome. cmd is t.Command with the item and the environment already
+// applied.
 func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 	if t.Result != nil {
 		cmd.Stdout = t.Result
@@ -128,7 +130,7 @@ func (t Attempt) execute(ctx context.Context, cmd runner.Command) Result {
 		return TimedOut(t.Limit)
 	case err != nil && ctx.Err() != nil:
 		return Result{Verdict: Cancelled, Code: max(out.Code, 1), Why: err.Error()}
-	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // blame the item, or it would stop every worker in turn
+	case errors.Is(err, syscall.E2BIG) && t.Item != nil: // the item is too large for exec; as a WorkerFault, it would stop every worker in turn
 		return Result{Verdict: Failed, Code: codeCannotRun, Why: err.Error()}
 	case errors.Is(err, runner.ErrNotFound):
 		return Result{Verdict: WorkerFault, Code: codeNotFound, Why: err.Error(), Err: err}

@@ -9,18 +9,18 @@ import (
 	"github.com/zooctl/zooctl/internal/await"
 )
 
-// FinalState is the eventual result of work that failed on this worker.
+// FinalState is the eventual result of a queue item or pool task that failed on this worker.
 type FinalState int
 
 // The possible states.
 const (
 	Unfinished    FinalState = iota // not finished yet
 	DoneElsewhere                   // succeeded on another worker, so this worker was at fault
-	NoEvidence                      // abandoned or removed
+	NoEvidence                      // failed permanently or was removed, which says nothing about this worker
 )
 
 const (
-	failingThreshold = 3  // consecutive failures that must succeed elsewhere before the worker counts as failing
+	failingThreshold = 3  // the worker is failing once this many of its failures since its last success have succeeded elsewhere
 	maxTracked       = 16 // maximum number of failures tracked at a time
 )
 
@@ -49,10 +49,11 @@ type Health struct {
 	doneElsewhere int      // number of failures that then succeeded elsewhere
 }
 
-// NewHealth returns the health of a worker that has just started.
+// NewHealth returns a Health with no recorded failures.
 func NewHealth() *Health { return &Health{changed: make(chan struct{}, 1)} }
 
-// Record notes the verdict of an attempt. Call it before other workers can see the verdict.
+// Record notes the outcome of an attempt at the work with the given ID. Call it before storing the outcome in
+// ZooKeeper, or Monitor could mistake this worker's own success for a success elsewhere.
 func (h *Health) Record(id string, v Verdict) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -77,8 +78,9 @@ func (h *Health) IsFailing() bool {
 	return h.doneElsewhere >= failingThreshold
 }
 
-// Follow polls the final state of failed work and calls publish whenever IsFailing changes, until ctx is
-// done. Failed calls are retried. It does not poll while there are no unresolved failures.
+// Monitor polls finalStates for the work that failed on this worker, and calls publish whenever IsFailing
+// changes, until ctx is done. If either callback fails, it is retried. Monitor does not poll while there are
+// no unresolved failures.
 func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, []string) (map[string]FinalState, error), publish func(ctx context.Context, failing bool) error) {
 	published := false
 	for rounds := 1; ; rounds++ {
@@ -100,7 +102,7 @@ func (h *Health) Follow(ctx context.Context, finalStates func(context.Context, [
 		case <-repeat:
 		case <-h.changed:
 			rounds = 0
-			await.Pause(ctx, pollBackoff.First) // a broken command fails many times a second
+			await.Pause(ctx, pollBackoff.First) // throttle polling, since a broken command can fail many times a second
 		}
 	}
 }

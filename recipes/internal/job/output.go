@@ -25,8 +25,8 @@ type Output struct {
 	warned    sync.Once
 }
 
-// NewOutput returns an Output that prints to c.Stdout and c.Stderr. It returns nil if s requires no
-// buffering, so that commands can write there directly.
+// NewOutput returns an Output that prints to c.Stdout and c.Stderr. It returns nil if s requests no buffering
+// or prefixes, in which case commands write to those streams directly.
 func NewOutput(c runner.Command, s runner.Streams) *Output {
 	if !s.LineBuffer && !s.Group && !s.Prefix {
 		return nil
@@ -43,7 +43,7 @@ func (o *Output) newDestination(w io.Writer) *destination {
 	return &destination{to: w, buffer: bufio.NewWriterSize(w, 64<<10), separateLines: o.Prefix || !o.Group}
 }
 
-// destination is stdout or stderr of the worker.
+// destination is the worker's own stdout or stderr, which all attempts share.
 type destination struct {
 	to               io.Writer
 	buffer           *bufio.Writer
@@ -65,7 +65,7 @@ type stream struct {
 	*printer
 	dest    *destination
 	pending spool
-	err     error // the first failure to print; the rest is discarded
+	err     error // the first print error; output after it is discarded
 }
 
 func (o *Output) newPrinter(ctx context.Context, label []byte, onLoss func(error)) *printer {
@@ -115,7 +115,8 @@ func (s *stream) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// finish prints the rest. It fails if some of stdout was not printed.
+// finish prints any buffered output. It returns an error if any part of the attempt's stdout could not be
+// printed.
 func (p *printer) finish() error {
 	if !p.stdout.pending.isEmpty() || !p.stderr.pending.isEmpty() {
 		p.print(true, &p.stdout, &p.stderr)
@@ -126,7 +127,8 @@ func (p *printer) finish() error {
 // finalPrintTimeout is how long a canceled attempt waits for a stalled reader.
 const finalPrintTimeout = 5 * time.Second
 
-// print writes the pending output of the streams without interleaving other output.
+// print writes the pending output of the streams without interleaving other output. last is true for the
+// attempt's final call.
 func (p *printer) print(last bool, streams ...*stream) {
 	var chunks []*chunk
 	for _, s := range streams {
@@ -160,6 +162,8 @@ func (p *printer) print(last bool, streams ...*stream) {
 	}
 }
 
+// awaitPrinted reports whether printed is closed in time. It gives up finalPrintTimeout after it finds p.ctx
+// done.
 func (p *printer) await(printed <-chan struct{}) bool {
 	select {
 	case <-printed:
@@ -184,7 +188,7 @@ type chunk struct {
 func (c *chunk) print(last bool) error {
 	defer c.close()
 	d := c.from.dest
-	d.buffer.Reset(d.to) // clear the sticky error, or one full disk would fail all later attempts
+	d.buffer.Reset(d.to) // clear bufio's sticky error, so that a temporary failure such as a full disk does not affect later attempts
 	if err := c.copyTo(c); err != nil {
 		return err
 	}

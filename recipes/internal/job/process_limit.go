@@ -55,7 +55,7 @@ func (t Attempt) runThrottled(ctx context.Context, cmd runner.Command) (runner.O
 		if processes.release(full); !full {
 			return out, err
 		}
-		stopDetectorOf(ctx).close() // its sentinel takes the place of a command
+		stopDetectorOf(ctx).close() // free the process that the stop detector uses, to make room for a command
 		processes.warnOnce.Do(func() { explainLimit(cmd) })
 	}
 }
@@ -70,9 +70,9 @@ func explainLimit(cmd runner.Command) {
 	}
 }
 
-// acquire blocks until a command may start, and counts it as running. It also returns, still counting the
-// command, if ctx is done or the lease is lost. If refused is set, the command has already hit the limit and
-// goes to the front of the queue.
+// acquire blocks until a command may start, and counts it as running. It also returns if ctx is done or lost
+// is closed; the caller must call release in every case. If isRetry is set, the command has already hit the
+// OS process limit and goes to the front of the queue.
 func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, refused bool) {
 	turn := make(chan struct{})
 	r.mu.Lock()
@@ -98,8 +98,8 @@ func (r *processLimiter) acquire(ctx context.Context, lost <-chan struct{}, refu
 	}
 }
 
-// release stops counting a command. If full is set, the command hit the OS process limit, and the concurrency
-// limit drops to the number of commands still running.
+// release stops counting a command. If hitLimit is set, the command failed to start because of the OS process
+// limit, and the concurrency limit drops to the number of commands still running.
 func (r *processLimiter) release(full bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -109,6 +109,8 @@ func (r *processLimiter) release(full bool) {
 	r.admit()
 }
 
+// admit lets waiting commands start as far as the limit allows. If any remain, it schedules an increase of
+// the limit. r.mu must be held.
 func (r *processLimiter) admit() {
 	for r.waiting.Len() > 0 && (!r.limited || r.running < r.limit) {
 		turn, _ := r.waiting.Remove(r.waiting.Front()).(chan struct{})

@@ -12,7 +12,7 @@ type Slots struct {
 	used []bool
 }
 
-// Acquire returns the lowest free number, from 1.
+// Acquire reserves the lowest free slot number, starting at 1. Calling release frees the number.
 func (s *Slots) Acquire() (slot int, release func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -8,10 +8,10 @@ import (
 	"github.com/zooctl/zooctl/internal/sys/userdir"
 )
 
-// spoolMemory is how many bytes a spool collects before it moves them to its file.
+// spoolMemoryLimit is the number of buffered bytes at which a spool spills to its temporary file.
 const spoolMemory = 256 << 10
 
-// spool keeps output of any size until it is printed. The zero value is empty.
+// spool buffers output of any size, in memory at first and then in a temporary file. The zero value is empty.
 type spool struct {
 	file   *os.File // holds the older bytes; unlinked, so that nothing is left behind after a kill
 	size   int64    // number of bytes in file
@@ -28,7 +28,7 @@ func (s *spool) add(b []byte) (err error) {
 		if s.file, err = userdir.CreateTemp("zooctl-output-"); err != nil {
 			return err
 		}
-		_ = os.Remove(s.file.Name()) // at worst the file stays
+		_ = os.Remove(s.file.Name()) // on failure, the temporary file is merely left behind
 	}
 	if _, err := s.file.WriteAt(s.recent, s.size); err != nil {
 		return err

@@ -19,9 +19,12 @@ const signalSpread = 200 * time.Millisecond
 // stopDelay is the time allowed for a worker to react to a signal that has already reached its command.
 const stopDelay = time.Second
 
-// stopDetector determines whether the signal that stops a worker also reached its commands. A command may
-// catch the signal and exit with any code, so the worker keeps one signal sentinel. The methods of a nil
-// detector do nothing.
+// stopDetector determines whether the signal that stops a worker also reached its commands, as happens when
+// systemd stops a unit. Such an attempt should not count as a failure.
+//
+// The exit code is not enough to tell, because a command may catch the signal and exit with any code. The
+// detector therefore runs a signal sentinel: an idle child process that such a signal terminates too. The
+// methods of a nil detector do nothing.
 type stopDetector struct {
 	stopping <-chan struct{}
 
@@ -33,9 +36,9 @@ type stopDetector struct {
 
 type stopDetectorKey struct{}
 
-// DetectStop returns a context for a worker's attempts. stopping must be closed when the worker is told to
-// stop. An attempt that fails because the same signal reached its command is then [Interrupted]. The worker
-// must call release after its last attempt.
+// WithStopDetector returns a context that carries a stop detector, to be passed to [Attempt.Run]. stopping
+// must be closed when the worker is asked to stop. If an attempt fails because the same signal reached its
+// command, its verdict is [Interrupted]. The worker must call release after its last attempt.
 func DetectStop(ctx context.Context, stopping <-chan struct{}) (_ context.Context, release func()) {
 	if stopping == nil {
 		return ctx, func() {}
@@ -61,7 +64,7 @@ func (d *stopDetector) prepare() {
 	}
 }
 
-// close stops the sentinel for good. From then on only exit statuses reveal a signal.
+// close stops the sentinel permanently. Later signals are detected only from a command's outcome.
 func (d *stopDetector) close() {
 	if d == nil {
 		return
@@ -72,8 +75,9 @@ func (d *stopDetector) close() {
 	d.replaceSentinel()
 }
 
-// replaceSentinel updates d.signalled. On a busy machine a signalled process can take long to exit, so only
-// waiting for the sentinel is conclusive. Its successor starts first, to leave no gap.
+// replaceSentinel stops the current sentinel and sets d.signalled if a signal had terminated it. Checking
+// whether the sentinel is still running would not be conclusive, because a signaled process can take long to
+// exit on a busy machine. Unless d is closed, a new sentinel is started first, so that no signal is missed.
 func (d *stopDetector) replaceSentinel() {
 	old := d.sentinel
 	if d.sentinel = nil; !d.closed {
@@ -93,7 +97,7 @@ func (d *stopDetector) interrupted(ctx context.Context, out runner.Outcome, ran 
 	if out.Caught != 0 || slices.Contains(stopSignals, syscall.Signal(out.Code-128)) {
 		return d.stopsWithin(stopDelay)
 	}
-	if d.stopsWithin(min(ran/20, signalSpread)) { // ordinary failures are slowed down by at most 5%
+	if d.stopsWithin(min(ran/20, signalSpread)) { // waiting for 1/20 of the run time slows ordinary failures down by at most 5%
 		await.Pause(ctx, signalSpread)
 	}
 	d.mu.Lock()
@@ -101,10 +105,11 @@ func (d *stopDetector) interrupted(ctx context.Context, out runner.Outcome, ran 
 	if !d.signalled {
 		d.replaceSentinel()
 	}
-	d.signalled = d.signalled && d.stopsWithin(stopDelay) // otherwise only the sentinel was signalled
+	d.signalled = d.signalled && d.stopsWithin(stopDelay) // if the worker does not stop too, the signal was not a stop signal
 	return d.signalled
 }
 
+// stopsWithin waits up to limit for the worker to be asked to stop, and reports whether it was.
 func (d *stopDetector) stopsWithin(limit time.Duration) bool {
 	select {
 	case <-d.stopping:

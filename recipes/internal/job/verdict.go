@@ -1,15 +1,15 @@
 package job
 
-// Verdict determines what happens to a piece of work after an attempt.
+// Verdict determines what happens to a queue item or pool task after an attempt.
 type Verdict int
 
-// The verdicts.
+// The possible outcomes of an attempt.
 const (
-	Done        Verdict = iota // the work is finished
+	Done        Verdict = iota // the command succeeded
 	Later                      // retry later without counting this attempt
-	Bad                        // give up without retrying
+	Bad                        // the input is invalid; give up without retrying
 	Failed                     // retry until the attempt limit is reached
-	LeaseLost                  // the work passes to another worker
+	LeaseLost                  // the worker may have lost its session, so the work passes to another worker
 	Cancelled                  // the caller canceled the command
 	WorkerFault                // this worker is unable to work; the attempt does not count
 	Interrupted                // the signal that stops the worker also reached the command; the attempt does not count
@@ -28,7 +28,7 @@ const (
 	codeNotFound  = 127
 )
 
-// VerdictOf returns the meaning of an exit code.
+// VerdictOf returns the verdict for a command's exit code.
 func VerdictOf(code int) Verdict {
 	switch code {
 	case 0:

@@ -90,7 +90,8 @@ func (p *Process) Disconnect(d time.Duration) {
 	p.link.cut(d)
 }
 
-// Expire forcibly expires the process's session, as an operator can. A lease does not protect against this.
+// Expire makes the server expire the process's session immediately, as an administrator could. A lease gives
+// no advance warning of this.
 func (p *Process) Expire(ctx context.Context) {
 	if c := p.conn.Load(); c != nil {
 		p.Logf("FAULT its session is expired")
@@ -105,7 +106,8 @@ func (w *World) Expired(c *ops.Conn) bool {
 	return found
 }
 
-// MayDeny temporarily revokes one permission on one of the znodes, in a quarter of the runs.
+// MaybeRevokePermission schedules a fault in a quarter of the runs: a random permission on one of the given
+// znodes is revoked for 5 to 10 seconds.
 func (w *World) MayDeny(paths ...string) {
 	if !w.Chance(0.25) {
 		return
@@ -118,12 +120,13 @@ func (w *World) MayDeny(paths ...string) {
 		}
 		w.Logf("FAULT permission %d on %s is denied for %v", denied, path, d)
 		await.Pause(ctx, d)
-		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // it may be gone
+		_, _ = w.Operator.SetACL(ctx, path, wire.WorldACL(), ops.Any) // fails if the znode has been deleted, which is harmless
 	})
 }
 
-// AwaitQuiet blocks until no client is between a read and a write that depends on it. A transaction cannot
-// compare a czxid, so clients cannot detect a znode that is deleted and recreated within that round trip.
+// AwaitQuiet blocks until no client has a reply or a write in flight, so that none is between a read and a
+// write that depends on it. Call it before deleting and recreating a znode. Clients cannot detect a
+// replacement within that round trip, because a transaction cannot compare a czxid.
 func (w *World) AwaitQuiet(ctx context.Context) {
 	busy := func(p *Process) bool {
 		return slices.ContainsFunc(p.link.allConnections(), func(c *connection) bool {

@@ -21,13 +21,14 @@ const (
 	maxLatency = 2 * time.Millisecond
 )
 
-// A client that sends more than spinRequests requests within spinTime is in a busy loop.
+// A client that sends more than busyLoopRequests requests within busyLoopWindow is considered to be in a busy
+// loop.
 const (
 	spinRequests = 1000
 	spinTime     = 4 * time.Second
 )
 
-// link is the network between one process and the server.
+// link simulates the network between one client process and the server.
 type link struct {
 	world   *World
 	name    string
@@ -35,7 +36,7 @@ type link struct {
 
 	mu           sync.Mutex
 	delays       *rand.Rand
-	faults       *rand.Rand // separate from delays, so that an extra ping does not change the faults
+	faults       *rand.Rand // separate from latencyRand, so that an extra ping does not change which faults occur
 	faultsLeft   int
 	connections  []*connection
 	stalledUntil time.Time
@@ -44,7 +45,7 @@ type link struct {
 	requestTimes []time.Time // times of the requests within the last spinTime
 }
 
-// connection is a connection on a link.
+// connection is a simulated TCP connection, with one pipe for each direction.
 type connection struct {
 	link                             *link
 	requests, replies                *pipe
@@ -94,7 +95,7 @@ func (l *link) allConnections() []*connection {
 	return slices.Clone(l.connections)
 }
 
-// stall holds all packets for a time.
+// stall suspends packet delivery on the link for d.
 func (l *link) stall(d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -166,7 +167,8 @@ func (l *link) countRequest(what string) {
 	}
 }
 
-// describe returns a request as text, and whether it changes znodes. A heartbeat does not.
+// describeRequest formats a request for the log and reports whether it modifies znodes. A transaction that
+// contains only checks, such as a lease heartbeat, modifies nothing.
 func describe(op wire.Op, body []byte) (what string, changes bool) {
 	d := wire.NewDecoder(body)
 	switch op {

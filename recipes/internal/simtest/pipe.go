@@ -13,10 +13,10 @@ import (
 type packet struct {
 	data    []byte // nil means EOF
 	arrival time.Time
-	urgent  bool // a write, or a reply that a write may depend on; see [World.AwaitQuiet]
+	urgent  bool // the packet is a write request, or a reply that a write may depend on; see [World.AwaitQuiet]
 }
 
-// pipe is one direction of a connection. Writing never blocks.
+// pipe is one direction of a simulated connection. Writing never blocks.
 type pipe struct {
 	link *link
 	lag  time.Duration // extra delay after a stall, so that no two pipes resume at the same instant
@@ -130,13 +130,13 @@ func (p *pipe) poll(b []byte) (n int, retry time.Time, err error) {
 	return n, retry, nil
 }
 
-// socket is one end of a connection.
+// socket is one end of a simulated connection. It implements net.Conn.
 type socket struct {
 	in, out *pipe
-	onFrame func(frame []byte) // sends a frame, or loses it
+	onFrame func(frame []byte) // called for each complete protocol frame written; it may drop the frame to inject a fault
 
 	mu      sync.Mutex
-	partial []byte // the start of a frame
+	partial []byte // written bytes that do not form a complete frame yet
 }
 
 var loopback = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}

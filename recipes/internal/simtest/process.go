@@ -29,7 +29,7 @@ func (d Dice) Duration(limit time.Duration) time.Duration {
 // Between returns a random number in [least, most].
 func (d Dice) Between(least, most int) int { return least + d.Rand.IntN(most-least+1) }
 
-// Process is a simulated program with a link of its own to the server.
+// Process is a simulated client program with its own network link to the server.
 type Process struct {
 	Dice
 	Name string
@@ -41,7 +41,7 @@ type Process struct {
 	done  atomic.Bool
 }
 
-// Logf adds a line about the process to the history.
+// Logf adds a line, prefixed with the process name, to the log that is printed if the run fails.
 func (p *Process) Logf(format string, args ...any) {
 	p.world.Logf("%s %s", p.Name, fmt.Sprintf(format, args...))
 }
@@ -49,7 +49,7 @@ func (p *Process) Logf(format string, args ...any) {
 // Done reports whether the process has ended.
 func (p *Process) Done() bool { return p.done.Load() }
 
-// Dial opens a session, however long that takes.
+// Dial opens a session. Its timeout is long enough to outlast every simulated fault.
 func (p *Process) Dial(ctx context.Context) (*ops.Conn, error) {
 	c, err := ops.Dial(ctx, ops.Config{Servers: []string{p.addr}, SessionTimeout: SessionTimeout, StartTimeout: time.Hour})
 	if err == nil {
@@ -81,7 +81,8 @@ func (p *Process) RetryOnExpiry(ctx context.Context, f func(*ops.Conn) error) er
 	}
 }
 
-// Restart calls f with a new session until it succeeds or ctx ends, as a service manager would.
+// RestartOnFailure calls f, each time with a new session, until f succeeds or ctx is done. It imitates a
+// service manager.
 func (p *Process) Restart(ctx context.Context, f func(*ops.Conn) error) {
 	for p.Once(ctx, f) != nil && await.Pause(ctx, time.Second) {
 	}

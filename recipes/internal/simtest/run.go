@@ -16,7 +16,8 @@ import (
 	"github.com/zooctl/zooctl/internal/zk/session"
 )
 
-// The number of seeds for each scenario, unless SIM_SEEDS says otherwise.
+// The number of random seeds that each scenario runs with, normally and under -short. The environment
+// variable SIM_SEEDS overrides both.
 const (
 	defaultSeeds = 40
 	shortSeeds   = 4
@@ -29,6 +30,7 @@ const maxFailures = 3
 // does not advance in such a loop.
 const realTimeLimit = 5 * time.Minute
 
+// installSimulation makes the client use the simulated network and clock.
 var install = sync.OnceFunc(func() {
 	epoch := time.Date(1999, time.December, 31, 0, 0, 0, 0, time.UTC) // a day before simulated time starts
 	session.SimulatedDial = dial
@@ -39,8 +41,9 @@ var install = sync.OnceFunc(func() {
 // has returned and all clients have finished.
 type Scenario func(ctx context.Context, w *World)
 
-// Run runs a scenario with SIM_SEEDS seeds, beginning with SIM_SEED. With SIM_SEED alone it runs that seed, and a
-// failure prints all requests.
+// Run runs a scenario once per random seed. The environment variable SIM_SEED sets the first seed, and
+// SIM_SEEDS sets the number of seeds. If only SIM_SEED is set, Run uses just that seed and logs all requests
+// on failure.
 func Run(t *testing.T, scenario Scenario) {
 	t.Helper()
 	testkind.Embedded(t, "the simulator has a server of its own")
@@ -77,23 +80,24 @@ func numberFromEnv(t *testing.T, name string, otherwise uint64) uint64 {
 	return n
 }
 
-// runSeed returns the failure of a run with its history, or "".
+// runSeed runs the scenario with one seed. It returns the failure message and the event log, or "" if the run
+// passed.
 func runSeed(t *testing.T, seed uint64, verbose bool, scenario Scenario) (report string) {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "zooctl-sim") // t.TempDir would keep every seed's directory until the test ends
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // it is temporary
+	defer func() { _ = os.RemoveAll(dir) }()
 	stuck := time.AfterFunc(realTimeLimit, func() { panic(fmt.Sprintf("%s, seed %d: simulated time stands still", t.Name(), seed)) })
 	defer stuck.Stop()
 	defer func() {
-		if p := recover(); p != nil { // synctest has found goroutines that never end
+		if p := recover(); p != nil { // add the seed to panics such as synctest's report of blocked goroutines
 			panic(fmt.Sprintf("%s, seed %d: %v", t.Name(), seed, p))
 		}
 	}()
 	stream := fnv.New64()
-	_, _ = stream.Write([]byte(t.Name())) // it cannot fail
+	_, _ = stream.Write([]byte(t.Name())) // writing to a hash cannot fail
 	synctest.Test(t, func(t *testing.T) {
 		w := &World{Dice: Dice{rand.New(rand.NewPCG(seed, stream.Sum64()))}, verbose: verbose}
 		w.ctx, w.stop = context.WithCancel(t.Context())

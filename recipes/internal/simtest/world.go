@@ -22,7 +22,7 @@ import (
 // elapses.
 const finishTimeout = 3 * time.Minute
 
-// World is one run: a server, its clients, and their faults.
+// World holds the state of one simulation run: a server, its clients, and the injected faults.
 type World struct {
 	Dice
 	// Operator is a superuser session with no faults and no latency.
@@ -31,7 +31,7 @@ type World struct {
 	ctx         context.Context // canceled at the end of the run or on its first failure
 	stop        context.CancelFunc
 	began       time.Time
-	verbose     bool // also log reads in the history
+	verbose     bool // log reads too, and print the whole history on failure
 	faultChance float64
 	server      *server.Server
 	listener    *listener
@@ -72,7 +72,7 @@ func (w *World) register(l *link) (addr string) {
 	return addr
 }
 
-// start starts the server and the session of the operator.
+// start starts the server and opens the Operator session.
 func (w *World) start(dir string) (err error) {
 	const super = "super:simulated"
 	digest := sha1.Sum([]byte(super)) //nolint:gosec // as above
@@ -107,7 +107,7 @@ func (w *World) shutdown() error {
 // Now returns the simulated time since the start of the run.
 func (w *World) Now() time.Duration { return time.Since(w.began) }
 
-// Logf adds a line to the history.
+// Logf adds a line to the history, the event log that is printed if the run fails.
 func (w *World) Logf(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -172,12 +172,14 @@ func (w *World) Client(name string, after time.Duration, f func(context.Context,
 	})
 }
 
-// Service starts a process after some time. It may run until the end of the run.
+// StartService starts a process after a delay. Unlike a client, it need not finish by itself; its context is
+// canceled at the end of the run.
 func (w *World) Service(name string, after time.Duration, f func(context.Context, *Process)) *Process {
 	return w.spawn(&w.background, name, after, f)
 }
 
-// Operate runs the operator action f after a delay.
+// Schedule calls f in a new goroutine after a delay. It is used for faults and for actions through
+// w.Operator.
 func (w *World) Operate(after time.Duration, f func(context.Context)) {
 	w.clients.Go(func() {
 		if await.Pause(w.ctx, after) {
@@ -186,7 +188,7 @@ func (w *World) Operate(after time.Duration, f func(context.Context)) {
 	})
 }
 
-// Wait returns when all clients and the operator have finished.
+// Wait blocks until all clients and scheduled actions have finished. It does not wait for services.
 func (w *World) Wait() { w.clients.Wait() }
 
 // Eventually polls until unmet returns "". After finishTimeout, it fails the run with the text that unmet
@@ -206,7 +208,8 @@ func (w *World) Eventually(unmet func() string) {
 // AwaitFaultsOver blocks until all faults are over and the sessions that they broke have expired.
 func (w *World) AwaitFaultsOver() { await.Pause(w.ctx, FaultTime+4*SessionTimeout-w.Now()) }
 
-// shortHistory is the number of lines that a failure prints besides the earlier faults.
+// reportedHistoryLines is the number of most recent history lines in a failure report. Earlier lines are
+// included only if they describe a fault.
 const shortHistory = 30
 
 func (w *World) report() string {

@@ -7,26 +7,28 @@ import (
 	"github.com/zooctl/zooctl/ops/wire"
 )
 
-// Create creates a persistent znode.
+// Create returns an operation that creates a persistent znode.
 func Create(path string, data []byte) wire.MultiOp {
 	return ops.CreateOp(path, data, ops.CreateOptions{})
 }
 
-// Ephemeral creates an ephemeral znode.
+// CreateEphemeral returns an operation that creates an ephemeral znode.
 func Ephemeral(path string, data []byte) wire.MultiOp {
 	return ops.CreateOp(path, data, ops.CreateOptions{Ephemeral: true})
 }
 
-// Sequential creates a persistent znode with a sequence number after prefix.
+// CreateSequential returns an operation that creates a persistent znode whose path is prefix plus a sequence
+// number.
 func Sequential(prefix string, data []byte) wire.MultiOp {
 	return ops.CreateOp(prefix, data, ops.CreateOptions{Sequential: true})
 }
 
-// Delete deletes a znode.
+// Delete returns an operation that deletes a znode regardless of its version.
 func Delete(path string) wire.MultiOp { return ops.DeleteOp(path, ops.Any) }
 
-// Exists fails unless a znode exists.
+// CheckExists returns an operation that fails the transaction unless the znode exists.
 func Exists(path string) wire.MultiOp { return ops.CheckOp(path, ops.Any) }
 
-// Absent fails if a znode exists.
+// CheckAbsent returns operations that fail the transaction if the znode exists. ZooKeeper has no such check,
+// so they create the znode and delete it again.
 func Absent(path string) []wire.MultiOp { return []wire.MultiOp{Create(path, nil), Delete(path)} }
