@@ -67,7 +67,7 @@ Exit codes:
 				return err
 			}
 			if path != "/" {
-				return cli.UsageErrorf(cmd, "check reads all of %s: leave out :%s", name, path)
+				return cli.UsageErrorf(cmd, "the whole data directory %s is checked: omit the znode path :%s", name, path)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

@@ -63,7 +63,7 @@ Exit codes:
 			}
 			lose, ok := strings.CutPrefix(flags.whatIf, "lose=")
 			if (!ok || lose == "") && flags.whatIf != "" {
-				return cli.UsageErrorf(cmd, "--whatif: %q is not lose=SERVER", flags.whatIf)
+				return cli.UsageErrorf(cmd, "--whatif must have the form lose=SERVER, got %q", flags.whatIf)
 			}
 			ctx, cancel := a.WithTimeout(cmd.Context())
 			defer cancel()

@@ -40,7 +40,7 @@ pipe gets a line for each server and interval.
 		Annotations: spec.Reads(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if interval <= 0 || count < 0 {
-				return cli.UsageErrorf(cmd, "--interval and -n must be above 0")
+				return cli.UsageErrorf(cmd, "--interval must be positive, and -n must not be negative")
 			}
 			m, err := monitor(cmd.Context(), a, p)
 			if err != nil {

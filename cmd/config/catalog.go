@@ -50,7 +50,7 @@ func (c *catalog) add(n *yaml.Node, merges int) error {
 		(*c)[name] = one
 	}
 	if len(merged) > 0 && merges == 0 {
-		return fmt.Errorf("line %d: too many mappings are merged into one another", n.Line)
+		return fmt.Errorf("line %d: YAML merge keys (<<) are nested too deeply", n.Line)
 	}
 	for _, m := range merged { // the mapping's own keys win, then earlier merges
 		more := make(catalog)

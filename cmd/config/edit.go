@@ -27,7 +27,7 @@ func CheckContextName(name string) error {
 		return unicode.IsSpace(r) || !unicode.IsPrint(r) || strings.ContainsRune(`:/,"'`, r)
 	}
 	if name == "" || strings.HasPrefix(name, "-") || strings.ContainsFunc(name, bad) {
-		return fmt.Errorf("%q cannot be the name of a context: want letters, digits, '-', '_' and '.'", name)
+		return fmt.Errorf("invalid context name %q: use letters, digits, '-', '_' and '.'", name)
 	}
 	return nil
 }

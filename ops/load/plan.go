@@ -126,7 +126,7 @@ func (p *Plan) Check() error {
 	case math.IsNaN(p.Rate) || p.Rate < 0 || p.Rate > maxRate:
 		return fmt.Errorf("%w: the rate must be from 0 to %d requests per second", ErrPlan, maxRate)
 	case p.Znodes > maxOwned*p.Connections:
-		return fmt.Errorf("%w: %d znodes need %d connections, because a session can own %d", ErrPlan, p.Znodes, (p.Znodes+maxOwned-1)/maxOwned, maxOwned)
+		return fmt.Errorf("%w: %d znodes need %d connections, because each connection is limited to %d ephemeral znodes", ErrPlan, p.Znodes, (p.Znodes+maxOwned-1)/maxOwned, maxOwned)
 	case sum/len(p.Sizes) > maxData/p.Znodes:
 		return fmt.Errorf("%w: %d values of this size need more than %d MB of the servers' memory", ErrPlan, p.Znodes, maxData>>20)
 	}

@@ -107,7 +107,7 @@ func (l *Loader) AddFile(file string) error {
 	case err != nil:
 		return inFile(file, err)
 	case slices.ContainsFunc(added, func(s Setting) bool { return s.Key == "dataDir" }):
-		return &Error{File: file, Reason: "it configures a server: want the files of a client"}
+		return &Error{File: file, Reason: "the file configures a server: specify a client's configuration files"}
 	case !slices.ContainsFunc(added, Setting.isForClient):
 		return &Error{File: file, Reason: "it has no setting of a ZooKeeper client: want zookeeper.* properties, -D flags or a JAAS section"}
 	}

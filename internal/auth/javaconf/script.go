@@ -68,7 +68,7 @@ func (l *Loader) addScript(file, text string) error {
 }
 
 func needsShell(line int, why error) error {
-	return errorAt(line, "%v; let a shell read the script, and give its flags: <(. FILE; echo $KAFKA_OPTS $CLIENT_JVMFLAGS $JVMFLAGS)", why)
+	return errorAt(line, "%v; evaluate the script in a shell and pass the resulting flags instead: <(. FILE; echo $KAFKA_OPTS $CLIENT_JVMFLAGS $JVMFLAGS)", why)
 }
 
 // parseStatement records the variable assignments up to the next newline or semicolon. Any command other than
@@ -109,7 +109,7 @@ func (s *script) statement() error {
 	return nil
 }
 
-var errTooLarge = errors.New("the variables grow too large")
+var errTooLarge = errors.New("the expanded variables are too large")
 
 func (v variable) concat(more variable) variable {
 	more.value = v.value + more.value
@@ -163,7 +163,7 @@ func (s *script) word() (variable, error) {
 		case c == '\\' && s.text != "" && (quote == 0 || strings.IndexByte("$`\"\\\n", s.text[0]) >= 0):
 			b.WriteString(strings.TrimSuffix(s.consume(1), "\n"))
 		case c == '`', c == '$' && strings.HasPrefix(s.text, "("), quote == 0 && strings.IndexByte("&|<>()", c) >= 0:
-			return variable{}, errors.New("this runs a command")
+			return variable{}, errors.New("shell commands are not supported")
 		case c == '$':
 			v := s.expansion()
 			if v.unknown != nil {

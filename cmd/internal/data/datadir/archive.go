@@ -122,10 +122,10 @@ func (u *unpacker) unpack(ctx context.Context, in io.Reader) error {
 			return err
 		}
 	}
-	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and name the data directory", maxEntries)
+	return errtext.New(ErrData, "the archive has more than %d files: unpack it, and specify the data directory", maxEntries)
 }
 
-var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and name the data directory")
+var errArchiveTooLarge = errtext.New(ErrData, "the unpacked archive exceeds the size limit: unpack it yourself, and specify the data directory")
 
 // add processes one archive entry. It stores snapshots, logs and epoch files in the spool, and skips other
 // files.
@@ -143,7 +143,7 @@ func (u *unpacker) add(ctx context.Context, h *tar.Header, content io.Reader) er
 		return u.copy(ctx, content, false)
 	}
 	if u.nameBytes += len(h.Name); u.nameBytes > maxNameBytes {
-		return errtext.New(ErrData, "the names in the archive have more than %d MiB: unpack it, and name the data directory", maxNameBytes>>20)
+		return errtext.New(ErrData, "the file names in the archive total more than %d MiB: unpack it, and specify the data directory", maxNameBytes>>20)
 	}
 	start := u.end
 	if err := u.copy(ctx, content, true); err != nil {

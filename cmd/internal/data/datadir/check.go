@@ -87,7 +87,7 @@ func (c *checker) addDamage(s Severity, bad *Damage, effect string, r remedy) {
 // Check verifies all snapshots, logs and epoch files, and reports the problems found.
 func (d *Dir) Check(ctx context.Context) (*Report, error) {
 	if d.logsElsewhere() {
-		return nil, errtext.New(ErrData, "it has no logs: %s", specifyBothDirs)
+		return nil, errtext.New(ErrData, "no transaction logs found: %s", specifyBothDirs)
 	}
 	c, err := d.checkContent(ctx)
 	if err != nil {

@@ -183,7 +183,7 @@ func (d *Dir) findDeletion(ctx context.Context, root string, until Point) (found
 		notes = append(notes, fmt.Sprintf("also, %v; --at %v reads the subtree before that", rival, rival.Before()))
 	}
 	if earlier.Znodes > 0 {
-		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v has those, too", earlier.Znodes, root, earlier.Before()))
+		notes = append(notes, fmt.Sprintf("%d more znodes of %s were deleted shortly before; --at %v includes them too", earlier.Znodes, root, earlier.Before()))
 	}
 	if span, err := d.Span(ctx); err == nil && !span.FromTheStart && firstChange == found.First.Zxid &&
 		found.First.Time.Sub(span.First.Time).Milliseconds() <= maxDeletePause {

@@ -50,9 +50,9 @@ func (d *Dir) loadable() error {
 	switch {
 	case d.logsElsewhere():
 		newest := d.snapshots[len(d.snapshots)-1]
-		return errtext.New(ErrData, "it has no logs, so later changes are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
+		return errtext.New(ErrData, "no transaction logs found, so changes after the last snapshot are unknown: %s; or read %s alone", specifyBothDirs, newest.Path)
 	case d.isSingleFile() && len(d.logs) > 0:
-		return errtext.New(ErrData, "it is a log, and a tree needs a snapshot, too: name the data directory")
+		return errtext.New(ErrData, "cannot rebuild znodes from a transaction log without a snapshot: specify the data directory")
 	}
 	return nil
 }
@@ -127,12 +127,12 @@ func (l *loader) newestUsable(ctx context.Context, files []File) (snapshot, erro
 	case tooNew != 0:
 		return snapshot{}, errtext.New(ErrData, "%#x is before the oldest snapshot, which has changes up to %#x", l.target, tooNew)
 	}
-	return snapshot{}, errtext.New(ErrData, "it has logs, but no snapshot: %s", specifyBothDirs)
+	return snapshot{}, errtext.New(ErrData, "found transaction logs but no snapshot: %s", specifyBothDirs)
 }
 
 func (l *loader) noteSkipped(damaged []error) {
 	for _, err := range damaged {
-		l.addNote("%v; the logs replace it", err)
+		l.addNote("%v; skipping this snapshot and replaying the logs instead", err)
 	}
 }
 

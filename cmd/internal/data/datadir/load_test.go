@@ -142,7 +142,7 @@ func TestAllNamesOfADirectoryWork(t *testing.T) {
 	for _, name := range []string{dir, config, dir + "/data," + dir + "/datalog/", dir + "/datalog/version-2," + dir + "/data/version-2"} {
 		wantTree(t, open(t, name), Point{}, readFile(t, dir, "end.yaml"))
 	}
-	wantRefusal(t, open(t, dir+"/data"), Point{}, "it has no logs")
+	wantRefusal(t, open(t, dir+"/data"), Point{}, "no transaction logs found")
 }
 
 func TestASingleSnapshotIsATree(t *testing.T) {

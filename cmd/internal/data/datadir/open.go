@@ -47,7 +47,7 @@ func openFile(ctx context.Context, name string, size int64) (*Dir, error) {
 		return openArchive(ctx, name, f, size)
 	}
 	if packer := unsupportedArchiveFormat(f); content == "" && packer != "" {
-		return nil, errtext.New(ErrData, "it is packed with %s, and only .tar and .tar.gz are read: unpack it, and name the data directory", packer)
+		return nil, errtext.New(ErrData, "the archive is packed with %s, but only .tar and .tar.gz are supported: unpack it, and specify the data directory", packer)
 	}
 	kind, zxid := parseName(filepath.Base(name))
 	files := []File{{Path: name, Zxid: zxid, Size: size}}
@@ -115,13 +115,13 @@ func entryPaths(folders ...string) (paths []string) {
 func oneServer(parts []*Dir, otherwise string) (*Dir, error) {
 	switch {
 	case len(parts) == 0:
-		return nil, errtext.New(ErrData, "it has no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
+		return nil, errtext.New(ErrData, "found no snapshot or log of Apache ZooKeeper, such as version-2/snapshot.0")
 	case len(parts) == 1:
 		return parts[0], nil
 	case len(parts) == 2 && parts[0].complements(parts[1]):
 		return joinInAnyOrder(parts[0], parts[1]), nil
 	}
-	return nil, errtext.New(ErrData, "it has several data directories: %s, such as %s", otherwise, parts[0].dataDir)
+	return nil, errtext.New(ErrData, "found several data directories: %s, such as %s", otherwise, parts[0].dataDir)
 }
 
 func openPair(dataDir, logDir string, join func(data, logs *Dir) *Dir) (*Dir, error) {

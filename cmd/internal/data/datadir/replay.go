@@ -151,7 +151,7 @@ func (r *replay) stopBefore(next *txn, target int64) error {
 	if counterOf(target) == 0 {
 		return nil
 	}
-	return errtext.New(ErrData, "there is no transaction %#x: after %v comes %#x", target, r.at, next.zxid)
+	return errtext.New(ErrData, "there is no transaction %#x: %v is followed by %#x", target, r.at, next.zxid)
 }
 
 // stopAtEnd is called once all logs are replayed. It returns an error if they ended before the snapshot's

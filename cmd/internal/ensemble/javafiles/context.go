@@ -48,7 +48,7 @@ func (im *Import) Fill(c *config.Context) error {
 	c.MaxBuffer = cmp.Or(c.MaxBuffer, config.Size(im.Connection.MaxBuffer))
 	if im.Connection.SetACL && c.DefaultACL == "" {
 		c.DefaultACL = kafkaACL
-		im.notes = append(im.notes, "zookeeper.set.acl: every client may read new znodes; create those with credentials with --acl auth::cdrwa")
+		im.notes = append(im.notes, "zookeeper.set.acl: every client may read new znodes; use --acl auth::cdrwa to create znodes that contain credentials")
 	}
 	if err := im.fillTLS(&c.TLS); err != nil {
 		return Failure(err)
