@@ -86,7 +86,7 @@ func TestCorruptFileIsNamedInOneLine(t *testing.T) {
 		"contexts: {a: {server: [x]}}": "server not found",
 		"contexts: {a: {}}":            `"a" has no servers`,
 		"contexts: {a: 7}":             "line 1",
-		"contexts: &c {<<: *c}":        "merged",
+		"contexts: &c {<<: *c}":        "nested too deeply",
 		"contexts: {a: &a {<<: *a}}":   "contains itself",
 		"contexts:\n  a: {servers: [x]}\n  a: {servers: [y]}":  `line 3: context "a" is already defined on line 2`,
 		"contexts: {a: {servers: [x], session_timeout: soon}}": "not a duration",
