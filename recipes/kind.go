@@ -42,7 +42,7 @@ func (l *Layout) Set(s string) error {
 		*l = Layout(s)
 		return nil
 	}
-	return errors.New("not a layout: want curator, kazoo or both")
+	return errors.New("the layout must be curator, kazoo or both")
 }
 
 // String returns the layout name.

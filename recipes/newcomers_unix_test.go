@@ -26,11 +26,11 @@ func TestHolderHearsOfNewcomers(t *testing.T) {
 		newcomer string
 		warning  string
 	}{
-		{"/elect", recipes.LockOptions{Kind: recipes.Latch}, "/elect/" + kazoo, "with --layout both it waits"},
-		{"/selector", recipes.LockOptions{Kind: recipes.Selector}, "/selector/" + kazoo, "with --layout both it waits"},
-		{"/latch", recipes.LockOptions{Kind: recipes.Latch}, "/latch/" + curator, "with --layout both it waits"},
-		{"/shared", recipes.LockOptions{Kind: recipes.Reader, Layout: recipes.Both}, "/shared/" + kazoo, "without --layout it waits"},
-		{"/permits", recipes.LockOptions{Kind: recipes.Permit}, "/permits/0123456789abcdef0123456789abcdef", "give each a path of its own"},
+		{"/elect", recipes.LockOptions{Kind: recipes.Latch}, "/elect/" + kazoo, "use --layout both to make it wait"},
+		{"/selector", recipes.LockOptions{Kind: recipes.Selector}, "/selector/" + kazoo, "use --layout both to make it wait"},
+		{"/latch", recipes.LockOptions{Kind: recipes.Latch}, "/latch/" + curator, "use --layout both to make it wait"},
+		{"/shared", recipes.LockOptions{Kind: recipes.Reader, Layout: recipes.Both}, "/shared/" + kazoo, "omit --layout to make it wait"},
+		{"/permits", recipes.LockOptions{Kind: recipes.Permit}, "/permits/0123456789abcdef0123456789abcdef", "use a different path for each"},
 		{"/seen/elect", recipes.LockOptions{Kind: recipes.Latch, Layout: recipes.Both}, "/seen/elect/" + kazoo, ""},
 		{"/seen/shared", recipes.LockOptions{Kind: recipes.Reader}, "/seen/shared/" + kazoo, ""},
 		{"/seen/lock", recipes.LockOptions{}, "/seen/lock/" + kazoo, ""},

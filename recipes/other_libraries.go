@@ -54,7 +54,7 @@ func isIgnoredBy(a, b []contender) bool {
 }
 
 // kazooSemaphoreWarning is shown if kazoo's Semaphore uses the same path.
-const kazooSemaphoreWarning = "kazoo's Semaphore is in use there and counts other permits: give each a path of its own"
+const kazooSemaphoreWarning = "kazoo's Semaphore is in use at this path and counts its permits separately: use a different path for each"
 
 // incompatibleClientWarning examines the children of a lock or semaphore. It returns a warning if one of them
 // belongs to a client that would not wait for a holder of kind k and layout l, and "" otherwise.
@@ -78,9 +78,9 @@ func incompatibleClientWarning(path string, children []string, k Kind, l Layout)
 		switch {
 		case size[c.clientID] > 1 || c.waitsFor(marks, k == Reader):
 		case k == Reader:
-			return "kazoo's Lock is in use there and does not wait for a shared lock of this layout, as its WriteLock does: two may hold the lock at once; without --layout it waits"
+			return "kazoo's Lock is in use at this path and, unlike its WriteLock, does not wait for a shared lock in this layout: two clients may hold the lock at once; omit --layout to make it wait"
 		default:
-			return "a client of another library is a candidate there and does not wait for this leader: two may lead at once; with --layout both it waits"
+			return "a candidate that uses another library does not wait for this leader: there may be two leaders at once; use --layout both to make it wait"
 		}
 	}
 	return ""

@@ -344,4 +344,4 @@ func (p *Place) Leave() {
 
 // errSessionAbandoned is returned when a client needs to rejoin the queue but [Place.Leave] had to close its
 // session. As after any other session loss, the caller can continue with a new session.
-var errSessionAbandoned = errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")
+var errSessionAbandoned = errtext.New(ops.ErrSessionExpired, "the session was closed because no server responded")

@@ -193,7 +193,7 @@ func TestPermitsBesideKazoo(t *testing.T) {
 	theirs := create(t, kazoo, "/s/0123456789abcdef0123456789abcdef", ops.CreateOptions{Ephemeral: true})
 	for _, try := range []bool{true, false} {
 		_, err := recipes.AcquirePermit(t.Context(), c, "/s", 2, recipes.LockOptions{Try: try})
-		if !errors.Is(err, recipes.ErrBadLock) || !strings.Contains(err.Error(), "give each a path of its own") {
+		if !errors.Is(err, recipes.ErrBadLock) || !strings.Contains(err.Error(), "use a different path for each") {
 			t.Errorf("beside kazoo: %v", err)
 		}
 	}

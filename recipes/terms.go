@@ -62,7 +62,7 @@ func (h *Held) Settle(ctx context.Context) error {
 	}
 	if len(lostAt) > 0 {
 		if h.onMessage != nil {
-			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work it may have left under way", strings.Join(lostAt, " and "), h.terms.Delay))
+			h.onMessage(fmt.Sprintf("the last holder of %s was lost: waiting %v for work that it may still have in progress", strings.Join(lostAt, " and "), h.terms.Delay))
 		}
 		if err := h.holdFor(ctx, h.terms.Delay); err != nil {
 			return err

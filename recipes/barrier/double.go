@@ -74,7 +74,7 @@ func EnterWith(ctx context.Context, c *ops.Conn, path string, n int, opts Option
 			return nil, err
 		}
 		if errors.Is(c.Err(), ops.ErrClosed) { // closed by withdraw; the caller can continue with a new session
-			return nil, errtext.New(ops.ErrSessionExpired, "the session was given up, because no server answered")
+			return nil, errtext.New(ops.ErrSessionExpired, "the session was closed because no server responded")
 		}
 	}
 }

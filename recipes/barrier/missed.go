@@ -69,7 +69,7 @@ func (m *Meeting) readGaps(ctx context.Context, c *ops.Conn) (gaps []gap, exists
 	created, gaps, ok := parseMissed(data)
 	switch {
 	case !ok:
-		return nil, true, errOther(m.path, "%s has other data", missedPath(m.path))
+		return nil, true, errOther(m.path, "%s is reserved for this barrier but contains unrelated data", missedPath(m.path))
 	case created != m.parentCzxid: // left over from a deleted barrier at the same path
 		return nil, true, nil
 	}
@@ -106,7 +106,7 @@ func (m *Meeting) recordGaps(ctx context.Context, c *ops.Conn, more []gap) (wire
 	return ops.CreateOp(missedPath(m.path), data, ops.CreateOptions{}), err
 }
 
-var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without a record of whom it has skipped: this process may have been counted, or may have left before")
+var errMayBeSkipped = errtext.New(errMayBeCounted, "the barrier has opened without recording which processes it skipped: this process may have been counted")
 
 // wasCounted reports whether a round counted this process's znode. It is called when the znode is gone and
 // the barrier has advanced to or past its sequence number. n, last and version describe the barrier's

@@ -18,7 +18,7 @@ const maxCheckBytes = 80
 // checkSize rejects a barrier size that is below 1 or too large to check in one transaction.
 func checkSize(path string, n int) error {
 	if n < 1 {
-		return errtext.New(ops.ErrBadArguments, "%d members: want 1 or more", n)
+		return errtext.New(ops.ErrBadArguments, "the barrier size must be at least 1, got %d", n)
 	}
 	if most := ops.MaxRequest / (len(path) + maxCheckBytes); n > most {
 		return errtext.New(ops.ErrTooLarge, "%d members do not fit into one request; the limit is %d", n, most)

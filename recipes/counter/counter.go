@@ -104,7 +104,7 @@ func (k *Counter) Add(ctx context.Context, delta int64) (int64, error) {
 		}
 		sum := v + delta
 		if delta != 0 && (sum > v) != (delta > 0) {
-			return 0, wrapError(k.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of every format", v, delta))
+			return 0, wrapError(k.path, errtext.New(ErrRange, "the sum of %d and %d is outside the range of a 64-bit integer", v, delta))
 		}
 		if done, err := k.compareAndSet(ctx, sum, stat.Version); done || err != nil {
 			return sum, err

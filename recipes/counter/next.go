@@ -43,7 +43,7 @@ func touch(ctx context.Context, c *ops.Conn, path string) (ops.Stat, error) {
 		return ops.Stat{}, err
 	}
 	if len(data) > 0 {
-		return ops.Stat{}, errtext.New(ErrFormat, "it holds a value, which would be lost; use a znode of its own for these numbers")
+		return ops.Stat{}, errtext.New(ErrFormat, "the znode contains data that would be overwritten; use a separate znode to generate numbers")
 	}
 	return c.Set(ctx, path, nil, ops.Any)
 }

@@ -81,7 +81,7 @@ func toRevive(results []Result, named, revived map[string]bool) ([]Result, error
 		case revived[t.ID], r.Why == noPayload:
 		case named[t.ID] && blocker >= 0:
 			dep := t.After[blocker]
-			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: try %s again, too", t.ID, dep, dep)
+			return nil, errtext.New(recipes.ErrBadData, "task %s needs %s, which is dead: retry %s as well", t.ID, dep, dep)
 		case named[t.ID], diedOfDependency && dependencyRevived && blocker < 0:
 			chosen = append(chosen, *r)
 			revived[t.ID] = true

@@ -95,7 +95,7 @@ func (w *worker) record(ctx context.Context, last *finishedAttempt, next *assign
 		case at == w.subpath(workers, w.name), at == w.subpath(given, w.name):
 			return false, errRemoved
 		case last != nil && len(last.ops) > 1 && isConflict(err):
-			w.notify("the result of a task is not recorded, because the pool was changed by hand: %v", err)
+			w.notify("cannot store a task's result, because the pool's znodes were modified externally: %v", err)
 			last.ops = last.ops[:1]
 		default:
 			return false, err
@@ -173,7 +173,7 @@ func (w *worker) runTask(ctx context.Context, j *assignment) *finishedAttempt {
 	}
 	o := &end.Order
 	if e.Err != nil {
-		w.notify("task %s is given back, and this worker takes no more: %v", j.Task, e.Err)
+		w.notify("task %s is returned to the pool, and this worker stops taking tasks: %v", j.Task, e.Err)
 		w.jobs.close()
 		w.retire(e.Err)
 		last.ops = append(last.ops, txn.Create(w.subpath(waiting, j.Task), marshalJSON(o)))

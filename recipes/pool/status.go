@@ -135,7 +135,7 @@ const maxInput = 200
 func List(ctx context.Context, c *ops.Conn, path string, states []string) ([]Line, error) {
 	for _, s := range states {
 		if !slices.Contains(States(), s) {
-			return nil, errtext.New(recipes.ErrBadData, "%q is not a task state: want %s", s, strings.Join(States(), ", "))
+			return nil, errtext.New(recipes.ErrBadData, "%q is not a task state: expected one of %s", s, strings.Join(States(), ", "))
 		}
 	}
 	p, _, err := openPool(ctx, c, path, false)

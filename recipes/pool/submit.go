@@ -111,15 +111,15 @@ func (t Task) Check() error {
 	bad := func(format string, args ...any) error { return errtext.New(recipes.ErrBadData, format, args...) }
 	switch {
 	case t.ID != "" && (strings.Contains(t.ID, "/") || ops.CheckPath("/"+t.ID) != nil):
-		return bad("%q cannot be the name of a task: it becomes the name of a znode", t.ID)
+		return bad("invalid task name %q: must be a valid znode name without a slash", t.ID)
 	case t.Priority < 0 || t.Priority > MaxPriority:
-		return bad("priority %d: want 0 to %d", t.Priority, MaxPriority)
+		return bad("invalid priority %d: must be between 0 and %d", t.Priority, MaxPriority)
 	case t.Tries < 0:
-		return bad("tries %d: want a number above 0", t.Tries)
+		return bad("invalid number of tries %d: must not be negative", t.Tries)
 	case len(t.Payload) > MaxPayload:
-		return errtext.New(ops.ErrTooLarge, "a payload has %d bytes, the limit is %d: put it where the workers can read it, and submit the name", len(t.Payload), MaxPayload)
+		return errtext.New(ops.ErrTooLarge, "the payload is %d bytes, but the limit is %d: store the data where the workers can read it, and submit its location", len(t.Payload), MaxPayload)
 	case slices.Contains(t.After, t.ID) && t.ID != "":
-		return bad("the task %s needs itself", t.ID)
+		return bad("task %s cannot depend on itself", t.ID)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func sortByDependencies(list []Task) ([]Task, error) {
 			continue
 		}
 		if _, twice := byID[t.ID]; twice {
-			return nil, errtext.New(recipes.ErrBadData, "two tasks are called %s", t.ID)
+			return nil, errtext.New(recipes.ErrBadData, "duplicate task name %s", t.ID)
 		}
 		byID[t.ID] = i
 	}

@@ -20,7 +20,7 @@ func SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (
 func (s *Submitter) SubmitMissing(ctx context.Context, c *ops.Conn, path string, list []Task) (submitted []string, err error) {
 	for _, t := range list {
 		if t.ID == "" {
-			return nil, errtext.New(recipes.ErrBadData, "a task has no id, so it cannot be found in the pool")
+			return nil, errtext.New(recipes.ErrBadData, "every task must have an id, so that tasks already in the pool can be skipped")
 		}
 		if err := t.Check(); err != nil {
 			return nil, err

@@ -28,12 +28,12 @@ func (s *Submitter) warnOfLimits(path string, unfinished int, more []Task) {
 	}
 	if unfinished+len(more) > manyTasks && !s.warnedOfCount {
 		s.warnedOfCount = true
-		s.OnMessage(fmt.Sprintf("%s gets more than %d unfinished tasks, which makes ZooKeeper slow for all clients; "+
+		s.OnMessage(fmt.Sprintf("%s will have more than %d unfinished tasks, which makes ZooKeeper slow for all clients; "+
 			"submit them in parts, or put more work into each task", path, manyTasks))
 	}
 	if !s.warnedOfSize && slices.ContainsFunc(more, func(t Task) bool { return len(t.Payload) > largePayload }) {
 		s.warnedOfSize = true
-		s.OnMessage(fmt.Sprintf("%s gets a payload of more than %d kB, which makes ZooKeeper slow for all clients; "+
-			"put it where the workers can read it, and submit the name", path, largePayload>>10))
+		s.OnMessage(fmt.Sprintf("%s will contain a payload of more than %d kB, which makes ZooKeeper slow for all clients; "+
+			"store the data where the workers can read it, and submit its location", path, largePayload>>10))
 	}
 }

@@ -94,7 +94,7 @@ func (w *Waiter) checkComplete(ctx context.Context, p pool, list []Result) error
 	if removed, err := p.removedDeadTasks(ctx); err != nil || removed == w.removed {
 		return err
 	}
-	return errtext.New(ops.ErrNoNode, "task %s has ended and may be dead, but another client has forgotten its result", keys(w.unseen)[0])
+	return errtext.New(ops.ErrNoNode, "task %s may have failed: another client deleted its result before it could be read", keys(w.unseen)[0])
 }
 
 // await blocks until all the tasks have finished. It returns halted=true if it stopped early because of Halt.

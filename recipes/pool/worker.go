@@ -200,7 +200,7 @@ func (w *worker) join(ctx context.Context) (err error) {
 	w.me = profile{Host: host, Pid: os.Getpid(), Slots: max(w.Slots, 1), Tags: w.Tags}
 	name := cmp.Or(w.Name, fmt.Sprintf("%s:%d", host, os.Getpid()))
 	if strings.Contains(name, "/") || ops.CheckPath("/"+name) != nil {
-		return errtext.New(recipes.ErrBadData, "%q cannot be the name of a worker: it becomes the name of a znode", name)
+		return errtext.New(recipes.ErrBadData, "invalid worker name %q: must be a valid znode name without a slash", name)
 	}
 	if err := w.checkName(ctx, name); err != nil {
 		return err
@@ -237,7 +237,7 @@ func (w *worker) checkName(ctx context.Context, name string) error {
 		}
 		var p profile
 		if err == nil && json.Unmarshal(data, &p) == nil && (p.Host != w.me.Host || p.Pid != w.me.Pid) {
-			return errtext.New(recipes.ErrBusy, "there is a worker called %s", name)
+			return errtext.New(recipes.ErrBusy, "a worker named %s is already running", name)
 		}
 	}
 	return nil

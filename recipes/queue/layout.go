@@ -31,7 +31,7 @@ func Layouts() []string {
 
 func (l Layout) validate() error {
 	if !slices.Contains(Layouts(), string(l)) {
-		return newError(ErrOptions, "there is no layout %q; there are %s", string(l), strings.Join(Layouts(), ", "))
+		return newError(ErrOptions, "unknown layout %q: expected one of %s", string(l), strings.Join(Layouts(), ", "))
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (l Layout) name(o PushOptions, now time.Time) (string, error) {
 			p = o.Priority
 		}
 		if p < 0 || p > maxPriority {
-			return "", newError(ErrOptions, "a priority of the layout %s is a number from 0, which comes first, to %d", l, maxPriority)
+			return "", newError(ErrOptions, "in the %s layout, the priority must be between 0 (most urgent) and %d", l, maxPriority)
 		}
 		return fmt.Sprintf(recipelayout.KazooItem+"%03d-", p), nil
 	case CuratorDelay:

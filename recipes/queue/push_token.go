@@ -35,7 +35,7 @@ const (
 	tokenDeleteTimeout = time.Second
 )
 
-var errTokenInconclusive = errors.New("another client may have deleted the ticket of the push")
+var errTokenInconclusive = errors.New("another client may have deleted the push's idempotency token")
 
 // createToken creates an idempotency token. It returns nil if the push has to proceed without one: the queue
 // is new, the client lacks delete permission, or the token would cost an extra round trip.

@@ -225,7 +225,7 @@ func (w *worker) work(ctx context.Context) error {
 }
 
 // errStopped is the cancellation cause when WorkOptions.Stop is closed.
-var errStopped = errors.New("told to stop")
+var errStopped = errors.New("the worker was asked to stop")
 
 // runLeased calls processItem under a per-item lease, so that an idle worker sends no heartbeats. The item is
 // released if claimCtx is done before its command starts.
@@ -297,12 +297,12 @@ func (w *worker) run(ctx, claimCtx context.Context, held *lease.Lease, i *Item) 
 		}
 		// The session, and with it the claim, may survive. The attempt counts, as it would after a session
 		// loss.
-		w.notify("%s is given back: its command was ended while the session was in doubt", i.Name)
+		w.notify("%s is returned to the queue: its command was terminated because the session might have expired", i.Name)
 		return w.finishItem(i, "given back", func(ctx context.Context) error { return i.Retry(ctx, 0) })
 	case job.Interrupted:
-		w.notify("%s is given back: %s", i.Name, r.Why)
+		w.notify("%s is returned to the queue: %s", i.Name, r.Why)
 	case job.WorkerFault:
-		w.notify("%s is given back, and this worker takes no more: %v", i.Name, r.Err)
+		w.notify("%s is returned to the queue, and this worker stops taking items: %v", i.Name, r.Err)
 	}
 	released := w.finishItem(i, "given back", i.Release)
 	return cmp.Or(r.Err, released)

@@ -178,10 +178,10 @@ func (r *reaction) runWithRetries(ctx context.Context, events []watch.Event) (in
 			return 0, err
 		}
 		if left <= 0 {
-			r.OnMessage(fmt.Sprintf("the command ended with %d", o.Code))
+			r.OnMessage(fmt.Sprintf("the command exited with code %d", o.Code))
 			return o.Code, nil
 		}
-		r.OnMessage(fmt.Sprintf("the command ended with %d; running it again in %v", o.Code, pause))
+		r.OnMessage(fmt.Sprintf("the command exited with code %d; running it again in %v", o.Code, pause))
 		if !await.Pause(ctx, pause) {
 			return o.Code, context.Cause(ctx)
 		}

@@ -67,7 +67,7 @@ type member struct {
 // rejoin with a new session.
 func Join(ctx context.Context, c *ops.Conn, path string, keys []string, opts Options) error {
 	if len(keys) == 0 {
-		return errtext.New(recipes.ErrBadData, "there are no keys to divide")
+		return errtext.New(recipes.ErrBadData, "at least one key is required")
 	}
 	if opts.Do == nil {
 		return errtext.New(recipes.ErrBadData, "Options.Do is not set")
@@ -237,7 +237,7 @@ func (m *member) serveKey(ctx context.Context, key string) {
 			}
 		}
 		if lock.Err() != nil && m.OnMessage != nil {
-			m.OnMessage(fmt.Sprintf("the lock of %s is lost: %v", key, lock.Err()))
+			m.OnMessage(fmt.Sprintf("lost the lock for key %s: %v", key, lock.Err()))
 		}
 		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), m.c.SessionTimeout())
 		_ = lock.Release(cleanupCtx) // on failure, session expiry releases the lock

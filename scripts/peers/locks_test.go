@@ -319,7 +319,7 @@ func downgrade(t *testing.T, e ensemble, c *ops.Conn, curator *partner) {
 func kazooSemaphore(t *testing.T, c *ops.Conn, kazoo *partner) {
 	kazoo.answers(t, "acquire /semaphore Semaphore", "True")
 	_, err := recipes.AcquirePermit(t.Context(), c, "/semaphore", 2, recipes.LockOptions{})
-	if !errors.Is(err, recipes.ErrBadLock) || !strings.Contains(err.Error(), "give each a path of its own") {
+	if !errors.Is(err, recipes.ErrBadLock) || !strings.Contains(err.Error(), "use a different path for each") {
 		t.Errorf("%v", err)
 	}
 	kazoo.answers(t, "acquire /semaphore Semaphore", "True")
