@@ -75,7 +75,7 @@ wrappers: ## run jobs under wrappers such as su, sudo, timeout and cron, and sto
 suites: ## run the tests of kazoo and go-zookeeper on embedded servers; needs 'make tools'
 	ZOOCTL_TEST_SUITES=required $(gotest) -count=1 -v ./scripts/suites
 
-fixtures: ## build the plugins for pytest and JUnit, and use them and docs/testing.md outside the clone; needs 'make tools'
+fixtures: ## build the plugins for pytest and JUnit, and use them and docs/guides/testing.md outside the clone; needs 'make tools'
 	ZOOCTL_TEST_FIXTURES=required $(gotest) -count=1 ./scripts/fixtures
 
 histories: ## check linearizability under faults for a minute
@@ -167,8 +167,8 @@ update: ## rewrite the expected output of the scripts and transcripts; look at w
 exports: ## rewrite the list of exported names that no release has yet; look at what changed
 	ZOOCTL_TEST_COMPAT=required go test -count=1 ./scripts/compat -run 'TestAPI/new_names' -rewrite
 
-bench: ## run the benchmarks and rewrite docs/benchmarks.md; only=NAME selects sections; needs 'make tools'
-	go run ./scripts/bench -readme docs/benchmarks.md -only "$(only)" $(flags)
+bench: ## run the benchmarks and rewrite docs/reference/benchmarks.md; only=NAME selects sections; needs 'make tools'
+	go run ./scripts/bench -readme docs/reference/benchmarks.md -only "$(only)" $(flags)
 
 frames: ## record frames of other clients and a real server; needs 'make tools'
 	go run ./scripts/capture $(cache)/venv/bin/python testdata/frames

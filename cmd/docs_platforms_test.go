@@ -32,7 +32,7 @@ func TestDocsHaveThePlatforms(t *testing.T) {
 	fmt.Fprintf(&b, "| the jobs of %s | yes | [by process group](jobs.md#limits) | refused: use WSL |\n", strings.Join(leased, ", "))
 	fmt.Fprintf(&b, "| `--pid` of %s | yes | yes | refused: use WSL |\n", strings.Join(held, ", "))
 	b.WriteString("| the rest, with the shell, local ensembles, the proxy and fixtures | yes | yes | yes |\n")
-	checkGenerated(t, "../docs/compatibility.md", b.String())
+	checkGenerated(t, "../docs/reference/platforms.md", b.String())
 }
 
 // builtProcessors returns the processors that a release is built for, by system.

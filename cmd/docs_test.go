@@ -19,9 +19,9 @@ import (
 // code gives. 'make docs' rewrites them.
 func TestDocs(t *testing.T) {
 	t.Parallel()
-	checkGenerated(t, "../docs/commands.md", commandTable())
-	checkGenerated(t, "../docs/zkcli.md", zkCliTable())
-	checkGenerated(t, "../docs/exit-codes.md", exitCodeTable())
+	checkGenerated(t, "../docs/reference/commands.md", commandTable())
+	checkGenerated(t, "../docs/guides/zkcli.md", zkCliTable())
+	checkGenerated(t, "../docs/reference/exit-codes.md", exitCodeTable())
 }
 
 func checkGenerated(t *testing.T, file, table string) {

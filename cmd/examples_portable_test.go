@@ -42,7 +42,7 @@ var (
 func TestExamplesNeedNoMoreThanAMacHas(t *testing.T) {
 	t.Parallel()
 	typed := exampleLines()
-	for _, page := range textsOf(t, "../README.md", "../docs/*.md") {
+	for _, page := range textsOf(t, "../README.md", "../docs/*/*.md") {
 		for _, found := range append(shellBlock.FindAllStringSubmatch(page, -1), typedLine.FindAllStringSubmatch(page, -1)...) {
 			typed = append(typed, found[1])
 		}

@@ -106,7 +106,7 @@ func TestHelpPagesAreShortAndUseTheWordsOfTheManual(t *testing.T) {
 			t.Errorf("help %s has %d rows: move what it shares into a topic", name, rows)
 		}
 		if word := avoided.FindString(page); word != "" {
-			t.Errorf("help %s says %q: see docs/glossary.md", name, word)
+			t.Errorf("help %s says %q: see docs/guides/getting-started.md", name, word)
 		}
 	}
 }

@@ -29,7 +29,7 @@ one reply with that id. A reply with "error" does not end the dialogue. The ops 
 
 ` + control.Synopsis + `
 
-docs/control.md describes their replies.`,
+docs/reference/control-protocol.md describes their replies.`,
 		Example: `  echo '{"id":1,"op":"up","size":3}' | zooctl cluster control
   printf '%s\n' '{"id":1,"op":"up"}' '{"id":2,"op":"open","ensemble":1}' | zooctl cluster control`,
 		Annotations: spec.LocalCluster(),

@@ -80,7 +80,7 @@ func TestPage(t *testing.T) {
 	}
 }
 
-const page = "../../docs/benchmarks.md"
+const page = "../../docs/reference/benchmarks.md"
 
 func TestPageHasOnlyTablesThatCanBeMeasured(t *testing.T) {
 	text, err := os.ReadFile(page)

@@ -168,6 +168,6 @@ provide curator jars scripts/peers/curator/pom.xml
 provide node node_packages scripts/peers/node/package.json
 python_with venv "$kazoo"
 fixture_python
-python_with suites kazoo==2.10.0 -r scripts/suites/requirements.txt # the version whose tests docs/apache.md lists
+python_with suites kazoo==2.10.0 -r scripts/suites/requirements.txt # the version whose tests docs/reference/embedded-server.md lists
 
 wait "$building"

@@ -22,7 +22,7 @@ func TestTranscripts(t *testing.T) {
 	testkind.Slow(t)
 	testkind.SkipIfShort(t)
 	t.Parallel()
-	files, _ := filepath.Glob("../../docs/*.md")
+	files, _ := filepath.Glob("../../docs/*/*.md")
 	total := 0
 	for _, file := range append(files, "../../README.md", "testdata/upgrading.md") {
 		page, err := os.ReadFile(file)

@@ -21,7 +21,7 @@ import (
 
 // locksPage has the tables that locksOfOtherLibraries measures, between these marks.
 const (
-	locksPage  = "../../docs/layouts.md"
+	locksPage  = "../../docs/reference/znode-layouts.md"
 	tableBegin = "<!-- exclusion -->\n"
 	tableEnd   = "<!-- end -->"
 )

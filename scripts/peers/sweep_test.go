@@ -9,7 +9,7 @@ import (
 	"github.com/zooctl/zooctl/internal/testutil/testkind"
 )
 
-// The sweep of kazoo's Counter is in docs/sweep.md, which scripts/manual runs.
+// The sweep of kazoo's Counter is in docs/guides/fault-testing.md, which scripts/manual runs.
 
 func TestSweepFindsThatGoZookeeperLockStaysLocked(t *testing.T) {
 	testkind.Slow(t)

@@ -2,7 +2,7 @@
 // ensemble. Both suites start servers from an Apache ZooKeeper distribution, and are given the directory
 // written by 'zooctl server shim' instead.
 //
-// The table in docs/apache.md lists the tests that do not pass; all others must. An unexpected pass is also
+// The table in docs/reference/embedded-server.md lists the tests that do not pass; all others must. An unexpected pass is also
 // an error, so that the table stays accurate. Failed tests are retried a few times, because some have races
 // of their own.
 //

@@ -18,7 +18,7 @@ const (
 	skipped outcome = "skipped"
 )
 
-// expectation is a row of the table in docs/apache.md: a test that does not pass
+// expectation is a row of the table in docs/reference/embedded-server.md: a test that does not pass
 // everywhere, and why.
 type expectation struct {
 	suite, test string
@@ -29,7 +29,7 @@ type expectation struct {
 // expectations reads the table, which is the only place where it is.
 func expectations(t *testing.T) []expectation {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/apache.md")
+	text, err := os.ReadFile("../../docs/reference/embedded-server.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func rows(text string) ([]expectation, error) {
 	_, rest, ok := strings.Cut(text, "<!-- suites -->\n")
 	table, _, end := strings.Cut(rest, "<!-- end -->")
 	if !ok || !end {
-		return nil, fmt.Errorf("docs/apache.md has no table of tests that do not pass")
+		return nil, fmt.Errorf("docs/reference/embedded-server.md has no table of tests that do not pass")
 	}
 	var all []expectation
 	for i, line := range slices.Collect(strings.Lines(table)) {

@@ -1,6 +1,6 @@
 // Package recipelayout defines the znode names and value formats used by the recipes of zooctl, Curator and
 // kazoo. The recipes use it to write znodes, and the status and doctor commands use it to interpret them. It
-// sends no requests. See docs/layouts.md.
+// sends no requests. See docs/reference/znode-layouts.md.
 package recipelayout
 
 import (

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Names of the fixed children of a queue's znode. docs/layouts.md describes their contents.
+// Names of the fixed children of a queue's znode. docs/reference/znode-layouts.md describes their contents.
 const (
 	QueueEntries = "entries" // the items
 	QueueTaken   = "taken"   // consumers' claims on items
@@ -94,7 +94,7 @@ func ParseQueueWorker(data []byte) (who string, failing bool) {
 	return strings.CutSuffix(string(data), failingMark)
 }
 
-// Names of the fixed children of a worker pool's znode. docs/layouts.md describes their contents.
+// Names of the fixed children of a worker pool's znode. docs/reference/znode-layouts.md describes their contents.
 const (
 	PoolTasks   = "tasks"
 	PoolWaiting = "waiting"

@@ -1,5 +1,5 @@
 // Package control implements the JSON Lines protocol of 'zooctl cluster control', which test frameworks use
-// to start ensembles and inject faults. See docs/control.md.
+// to start ensembles and inject faults. See docs/reference/control-protocol.md.
 package control
 
 import (

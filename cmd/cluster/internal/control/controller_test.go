@@ -136,7 +136,7 @@ func FuzzRequest(f *testing.F) {
 }
 
 func TestHelpAndManualHaveEveryOperation(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/control.md")
+	page, err := os.ReadFile("../../../../docs/reference/control-protocol.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,7 @@ type ZkCliCommand struct {
 	Old     bool // no longer present in 3.9
 
 	Form        string                          // the zooctl equivalent to display, if the name differs
-	Remark      string                          // a note for the table in docs/zkcli.md
+	Remark      string                          // a note for the table in docs/guides/zkcli.md
 	ShellOnly   bool                            // operates on the shell's session
 	ShellFlags  string                          // short flags accepted only in the shell
 	native      string                          // the zooctl command to run if the name differs, such as "rm -r"
@@ -34,7 +34,7 @@ type ZkCliCommand struct {
 type replacements = map[string]func(string) string
 
 // ZkCli lists the zkCli.sh commands. The table drives the shell's translation, the parser of the zkCli.sh
-// shim, and docs/zkcli.md.
+// shim, and docs/guides/zkcli.md.
 //
 // Not advice: the remarks are table cells in that document.
 var ZkCli = sync.OnceValue(func() []ZkCliCommand {
