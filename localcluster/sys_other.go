@@ -20,8 +20,8 @@ func supported() error {
 
 const inheritsFiles = true
 
-func waysToDetach() []*syscall.SysProcAttr    { return nil }
-func endWithSupervisor(*exec.Cmd, bool) error { return supported() }
+func detachAttrs() []*syscall.SysProcAttr    { return nil }
+func exitWithSupervisor(*exec.Cmd, bool) error { return supported() }
 func terminate(*process) error                { return supported() }
 func suspend(*os.Process) error               { return supported() }
 func resumeProcess(*os.Process) error         { return supported() }
